@@ -15,19 +15,26 @@
     </license>
   </licenses>
 
-  <!-- Arrows point down only: at run time model and replication know nobody; the order here is the order of the layers. -->
+  <!-- A module uses only modules before it. ArchitectureTest says which. -->
   <modules>
-    <module>generator</module>
-    <module>model</module>
-    <module>replication</module>
-    <module>interchange</module>
-    <module>core</module>
-    <module>storage</module>
-    <module>server</module>
+    <module>database/generator</module>
+    <module>database/model</module>
+    <module>database/replication</module>
+    <module>database/interchange</module>
+    <module>database/protocol</module>
+    <module>database/api</module>
+    <module>database/storage-node</module>
+    <module>database/control-plane</module>
+    <module>database/request-router</module>
+    <module>database/consumers</module>
+    <module>database/storage-engine</module>
+    <module>database/bootstrap</module>
+    <module>database/archive</module>
+    <module>database/server</module>
+    <module>database/tools</module>
+    <module>client-libraries/testing</module>
+    <module>client-libraries/reporter</module>
     <module>simulator</module>
-    <module>tools</module>
-    <module>testing</module>
-    <module>reporter</module>
     <module>benchmarks</module>
     <module>spec</module>
     <module>conformance</module>
@@ -88,6 +95,13 @@
     <!-- Much code runs for a short time: compiling it well would take more of the processors than the tests do. -->
     <!-- With room for classes and code, loading them causes no full collection, which stops the servers inside of tests. -->
     <test.tuning>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=512m</test.tuning>
+    <!-- Some tests run the same code for minutes. The second compiler pays if it takes only that. -->
+    <test.tuning.long>-XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=512m -Xms2g -Xmn1200m -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=4000 -XX:Tier4CompileThreshold=60000 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=80 -XX:InlineSmallCode=600 -XX:LoopOptsCount=5 -XX:-PartialPeelLoop</test.tuning.long>
+    <!-- A module sets this to "package" if the tests of others use its fixtures. -->
+    <test-jar.phase>none</test-jar.phase>
+    <!-- With test.compile.skip, tests run as they were compiled before. -->
+    <maven.test.skip>false</maven.test.skip>
+    <test.compile.skip>${maven.test.skip}</test.compile.skip>
     <!-- The whole ./build runs the tests that only compute in Maven processes of their own. -->
     <computing.skip>false</computing.skip>
     <!-- The files that Error Prone leaves out. A quick build names more. -->
@@ -117,12 +131,23 @@
       <dependency><groupId>dev.stator</groupId><artifactId>stator-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-interchange</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.stator</groupId><artifactId>stator-core</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.stator</groupId><artifactId>stator-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-protocol</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-storage-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-control-plane</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-request-router</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-consumers</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-storage-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-bootstrap</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-archive</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-simulator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.stator</groupId><artifactId>stator-benchmarks</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-protocol</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-storage-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-control-plane</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.stator</groupId><artifactId>stator-request-router</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version><classifier>linux64</classifier></dependency>
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
@@ -187,6 +212,17 @@
               </manifest>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>fixtures</id>
+              <phase>${test-jar.phase}</phase>
+              <goals><goal>test-jar</goal></goals>
+              <configuration>
+                <skip>false</skip> <!-- Maven looks for this jar also in a build without tests. -->
+                <archive><manifest><addClasspath>false</addClasspath></manifest></archive>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -272,6 +308,12 @@
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration><skip>${test.compile.skip}</skip></configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

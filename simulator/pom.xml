@@ -22,8 +22,9 @@
 
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-generator</artifactId></dependency>
-    <dependency><groupId>dev.stator</groupId><artifactId>stator-core</artifactId></dependency>
-    <dependency><groupId>dev.stator</groupId><artifactId>stator-storage</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-consumers</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-archive</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-bootstrap</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
 

@@ -1,13 +1,14 @@
 package dev.stator.simulator;
 
-import dev.stator.core.operations.admin.OperatorRequest;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.ArchiveStatus.Window;
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.archive.objects.BlockSeal;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
+import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.simulator.check.ArchiveChecker;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Property;
@@ -26,7 +27,6 @@ import dev.stator.simulator.fault.Swarm;
 import dev.stator.simulator.workload.RestoreClient;
 import dev.stator.simulator.workload.VectorClient;
 import dev.stator.simulator.workload.Workload;
-import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

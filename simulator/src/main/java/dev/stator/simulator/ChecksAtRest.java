@@ -1,8 +1,7 @@
 package dev.stator.simulator;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.Member;
 import dev.stator.simulator.check.AtRestChecker;
 import dev.stator.simulator.check.Checkers;
@@ -27,6 +26,7 @@ import dev.stator.simulator.workload.StreamReading;
 import dev.stator.simulator.workload.TriggerClient;
 import dev.stator.simulator.workload.VectorClient;
 import dev.stator.simulator.workload.Workload;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,8 +1,8 @@
 package dev.stator.simulator;
 
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;

@@ -1,6 +1,6 @@
 package dev.stator.simulator;
 
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.SimulatedCluster;

@@ -1,15 +1,15 @@
 package dev.stator.simulator;
 
-import dev.stator.core.admission.Throttling;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.NodeRole;
-import dev.stator.core.wire.ThrottlingChange;
-import dev.stator.core.wire.ThrottlingChange.Parameter;
-import dev.stator.core.wire.ThrottlingChange.Value;
-import dev.stator.core.wire.ThrottlingMode;
-import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.protocol.throttling.ThrottlingChange;
+import dev.stator.protocol.throttling.ThrottlingChange.Parameter;
+import dev.stator.protocol.throttling.ThrottlingChange.Value;
+import dev.stator.protocol.throttling.ThrottlingMode;
+import dev.stator.protocol.throttling.ThrottlingSetting;
 import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.ThrottlingChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;

@@ -2,15 +2,15 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.Bytes;
+import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.simulator.check.ArchiveChecker;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
-import dev.stator.storage.archive.layer.Epoch;
-import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Map;

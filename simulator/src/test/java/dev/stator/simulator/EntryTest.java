@@ -2,7 +2,6 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
@@ -20,7 +19,8 @@ import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.FormationFaults;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.workload.Workload;
-import dev.stator.storage.disk.SimulatedDisk;
+import dev.stator.storageengine.disk.SimulatedDisk;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;

@@ -3,10 +3,10 @@ package dev.stator.simulator;
 import static dev.stator.simulator.OperatedCluster.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminRequest.ForwardedWrite;
-import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.ReplaceNode;
+import dev.stator.protocol.admin.AdminRequest.ForwardedWrite;
+import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -2,13 +2,13 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.AdminRequest.ForwardedWrite;
 import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.protocol.admin.AdminRequest.ForwardedWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

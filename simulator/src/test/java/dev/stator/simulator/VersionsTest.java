@@ -2,7 +2,7 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.Versions;
 import org.junit.jupiter.api.Test;

@@ -2,14 +2,14 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -2,13 +2,12 @@ package dev.stator.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.AdminRequest.ForwardedWrite;
-import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
 import dev.stator.model.admin.NodeCall.DrainNode;
+import dev.stator.protocol.admin.AdminRequest.ForwardedWrite;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -24,6 +23,7 @@ import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

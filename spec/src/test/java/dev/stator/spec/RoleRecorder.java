@@ -1,11 +1,10 @@
 package dev.stator.spec;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StorePosition;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.MembershipMessage.ChangeMembers;
-import dev.stator.core.wire.Message;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.MembershipMessage.ChangeMembers;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.store.StorePosition;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
@@ -14,6 +13,7 @@ import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.stator.benchmarks.micro;
 
-import dev.stator.storage.disk.Disk;
-import dev.stator.storage.disk.DiskFile;
-import dev.stator.storage.disk.ForwardingDisk;
-import dev.stator.storage.disk.ForwardingFile;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.DiskFile;
+import dev.stator.storageengine.disk.ForwardingDisk;
+import dev.stator.storageengine.disk.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -2,13 +2,13 @@ package dev.stator.benchmarks.micro;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.GetItemResponse;
+import dev.stator.api.shapes.PutItemResponse;
 import dev.stator.benchmarks.sample.SampleItem;
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.GetItemResponse;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.PutItemResponse;
 import dev.stator.model.Item;
-import dev.stator.server.json.ApiJson;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.server.endpoint.json.ApiJson;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import org.openjdk.jmh.annotations.Benchmark;

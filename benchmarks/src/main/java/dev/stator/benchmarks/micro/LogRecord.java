@@ -1,14 +1,14 @@
 package dev.stator.benchmarks.micro;
 
 import dev.stator.benchmarks.sample.SampleItem;
-import dev.stator.core.format.Command;
-import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.format.StoredItem;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.format.StoredItem;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;

@@ -1,9 +1,9 @@
 package dev.stator.benchmarks.micro;
 
-import dev.stator.storage.disk.Disk;
-import dev.stator.storage.disk.FileDisk;
-import dev.stator.storage.wal.SharedWal;
-import dev.stator.storage.wal.WalOptions;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.FileDisk;
+import dev.stator.storageengine.wal.SharedWal;
+import dev.stator.storageengine.wal.WalOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.benchmarks.sample.SampleItem;
-import dev.stator.server.auth.CallerIdentity;
-import dev.stator.server.auth.CredentialStore;
-import dev.stator.server.auth.SigV4Verifier;
-import dev.stator.server.auth.SignedMessage;
+import dev.stator.server.security.signature.CallerIdentity;
+import dev.stator.server.security.signature.CredentialStore;
+import dev.stator.server.security.signature.SigV4Verifier;
+import dev.stator.server.security.signature.SignedMessage;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.RequestSigner;
 import io.netty.buffer.ByteBuf;

@@ -1,9 +1,9 @@
 package dev.stator.benchmarks.micro;
 
 import dev.stator.benchmarks.sample.SampleItem;
-import dev.stator.core.format.StoredItem;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.protocol.format.StoredItem;
 import org.openjdk.jmh.annotations.Benchmark;
 
 /** The stored form of an item of 900 bytes, checksum included. */

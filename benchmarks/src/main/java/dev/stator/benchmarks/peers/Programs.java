@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Finds the programs of the systems. That of a peer is named by a variable, is on the PATH, or is
- * fetched from conda-forge or npm into tools/peers/target.
+ * fetched from conda-forge or npm into benchmarks/peers/target.
  *
  * @param root the checkout of Stator
  */
@@ -43,7 +43,7 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
     }
 
     Program dynoxide() throws IOException, InterruptedException, BenchException {
-        Path prefix = root.resolve("tools/peers/target");
+        Path prefix = root.resolve("benchmarks/peers/target");
         String npmPackage = "@dynoxide/linux-x64";
         Path fetched = prefix.resolve("node_modules/" + npmPackage + "/dynoxide");
         Path path = installed("dynoxide").orElse(fetched);
@@ -72,7 +72,7 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
         if (installed.isPresent()) {
             return installed.get();
         }
-        Path prefix = root.resolve("tools/peers/target").resolve(condaPackages.getFirst());
+        Path prefix = root.resolve("benchmarks/peers/target").resolve(condaPackages.getFirst());
         Path fetched = prefix.resolve("bin").resolve(file);
         if (!Files.isExecutable(fetched)) {
             Path micromamba =

@@ -1,6 +1,6 @@
 package dev.stator.benchmarks.replicated;
 
-import dev.stator.storage.archive.objects.DirectoryObjectStore;
+import dev.stator.archive.objects.DirectoryObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.stator.benchmarks.scale;
 
 import dev.stator.benchmarks.peers.Workspace;
-import dev.stator.core.autoadmin.records.ClusterRecords;
+import dev.stator.controlplane.autoadmin.records.ClusterRecords;
 import dev.stator.model.table.InitialPartitions;
-import dev.stator.server.launch.StartException;
+import dev.stator.server.startup.launch.StartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 package dev.stator.benchmarks.scale;
 
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.MessageCodec;
-import dev.stator.core.wire.MetadataMessage.UsageTold;
-import dev.stator.core.wire.NodeUsage;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.MessageCodec;
+import dev.stator.protocol.messages.MetadataMessage.UsageTold;
+import dev.stator.protocol.nodes.NodeUsage;
 import dev.stator.replication.NodeId;
-import dev.stator.server.frontend.Routers;
-import dev.stator.server.transport.Transport;
+import dev.stator.server.endpoint.Routers;
+import dev.stator.server.network.transport.Transport;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.stator.benchmarks.scale;
 
-import dev.stator.core.operations.tables.TableQuota;
-import dev.stator.core.wire.AdminMessage.NodeReport;
-import dev.stator.core.wire.ClusterNode;
+import dev.stator.api.rules.TableQuota;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.ScrubCall;
+import dev.stator.protocol.admin.NodeReport;
+import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;

@@ -1,8 +1,6 @@
 package dev.stator.benchmarks.scale;
 
-import dev.stator.core.operations.tables.TableQuota;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
+import dev.stator.api.rules.TableQuota;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
@@ -13,8 +11,10 @@ import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.replication.GroupId;
-import dev.stator.server.auth.CallerIdentity;
+import dev.stator.server.security.signature.CallerIdentity;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package dev.stator.benchmarks.replicated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.storage.archive.objects.MemoryObjectStore;
+import dev.stator.archive.objects.MemoryObjectStore;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package dev.stator.conformance.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreWrite;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import java.io.IOException;

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the checks and the tests of {@code console/}. Their packages are fetched once. */
+/** Runs the checks and the tests of {@code database/console}. Their packages are fetched once. */
 class ConsoleTest {
-    private static final Path CONSOLE = Path.of("../console").toAbsolutePath().normalize();
+    private static final Path CONSOLE = Path.of("../database/console").toAbsolutePath().normalize();
 
-    /** Those of the tests in console/test. */
+    /** Those of the tests in database/console/test. */
     private static final String KEYS =
             """
             - {accessKeyId: operator, secretAccessKey: secret-of-the-operator, operator: true}

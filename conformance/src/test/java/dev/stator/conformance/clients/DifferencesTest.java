@@ -2,8 +2,8 @@ package dev.stator.conformance.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.UnbuiltRequest;
-import dev.stator.core.operations.api.Operation;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.router.operations.UnbuiltRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

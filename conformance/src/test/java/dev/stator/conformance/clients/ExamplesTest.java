@@ -109,7 +109,7 @@ class ExamplesTest {
     @Test
     void javaTestsAgainstACluster() throws Exception {
         Installed.require(
-                Files.exists(ROOT.resolve("testing/target/stator-testing.jar")),
+                Files.exists(ROOT.resolve("client-libraries/testing/target/stator-testing.jar")),
                 "the module testing is not built: ./build does it");
         Path java17 = Path.of("/usr/lib/jvm/java-17-openjdk-amd64");
         Path java = Files.isDirectory(java17) ? java17 : Path.of(System.getProperty("java.home"));

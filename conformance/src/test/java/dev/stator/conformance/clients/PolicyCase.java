@@ -4,7 +4,7 @@ import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.Principal;
-import dev.stator.server.json.PolicyReader;
+import dev.stator.server.endpoint.json.PolicyReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

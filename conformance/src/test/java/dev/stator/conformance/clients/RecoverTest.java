@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.server.config.Credential;
-import dev.stator.server.launch.StartException;
-import dev.stator.server.launch.StartFailure;
 import dev.stator.server.recover.DirectoryVerification;
 import dev.stator.server.recover.Progress;
 import dev.stator.server.recover.Recovery;
 import dev.stator.server.recover.Report;
 import dev.stator.server.recover.TargetCluster;
 import dev.stator.server.recover.VerifyState;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
-import dev.stator.server.launch.StartException;
+import dev.stator.server.startup.launch.StartException;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

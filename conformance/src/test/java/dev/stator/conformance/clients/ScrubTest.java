@@ -2,8 +2,8 @@ package dev.stator.conformance.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.store.StoreRange;
-import dev.stator.core.store.StoreWrite;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.store.StoreWrite;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreRange;
-import dev.stator.core.store.StoreWrite;
-import dev.stator.storage.store.RocksPartitionStore;
-import dev.stator.storage.store.RocksStoreOptions;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.store.StoreWrite;
+import dev.stator.storageengine.store.RocksPartitionStore;
+import dev.stator.storageengine.store.RocksStoreOptions;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

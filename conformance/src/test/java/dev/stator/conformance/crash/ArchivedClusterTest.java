@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.archive.objects.ObjectStore;
 import dev.stator.conformance.clients.AccountContents;
 import dev.stator.conformance.clients.KeyedTable;
-import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.stator.conformance.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.Compatibility;
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.MessageCodec;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Compatibility;
+import dev.stator.protocol.messages.MessageCodec;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 /** Compares the stated level of each golden message with what the releases can read. */
 class ReleasedMessagesTest {
     private static final Path GOLDEN =
-            Path.of("../core/src/test/resources/dev/stator/core/wire/golden-messages.txt");
+            Path.of(
+                    "../database/protocol/src/test/resources/dev/stator/protocol/messages/golden-messages.txt");
+
+    private static final String RELEASED_CODEC = "dev.stator.core.wire.MessageCodec";
 
     /** Examples are only appended, and the release of level 8 had this many. */
     private static final int EXAMPLES_OF_LEVEL_8 = 234;
@@ -53,8 +56,7 @@ class ReleasedMessagesTest {
     void theFirstReleaseDecodesExactlyTheMessagesOfLevelOne() throws Exception {
         URL[] jar = {ReleasedMessagesTest.class.getResource("/released/first.jar")};
         try (var first = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
-            Method decode =
-                    first.loadClass(MessageCodec.class.getName()).getMethod("decode", byte[].class);
+            Method decode = first.loadClass(RELEASED_CODEC).getMethod("decode", byte[].class);
             for (Example example : examples()) {
                 if (!LATER_VALUE.matcher(example.text()).find()) {
                     assertThat(decodes(decode, example.bytes()))
@@ -69,8 +71,7 @@ class ReleasedMessagesTest {
     void theThirdReleaseDecodesExactlyTheMessagesUpToLevelNine() throws Exception {
         URL[] jar = {ReleasedMessagesTest.class.getResource("/released/a3c292c0.jar")};
         try (var third = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
-            Method decode =
-                    third.loadClass(MessageCodec.class.getName()).getMethod("decode", byte[].class);
+            Method decode = third.loadClass(RELEASED_CODEC).getMethod("decode", byte[].class);
             List<String> wrong = new ArrayList<>();
             for (Example example : examples()) {
                 boolean isOfNine =
@@ -87,9 +88,7 @@ class ReleasedMessagesTest {
     void theFourthReleaseDecodesExactlyTheMessagesUpToLevelTen() throws Exception {
         URL[] jar = {ReleasedMessagesTest.class.getResource("/released/1ba1ada7.jar")};
         try (var fourth = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
-            Method decode =
-                    fourth.loadClass(MessageCodec.class.getName())
-                            .getMethod("decode", byte[].class);
+            Method decode = fourth.loadClass(RELEASED_CODEC).getMethod("decode", byte[].class);
             for (Example example : examples()) {
                 assertThat(decodes(decode, example.bytes()))
                         .as(example.text())

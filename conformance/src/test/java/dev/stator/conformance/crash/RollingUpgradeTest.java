@@ -7,7 +7,7 @@ import dev.stator.conformance.clients.KeyedTable;
 import dev.stator.conformance.clients.MappingCalls;
 import dev.stator.conformance.clients.Receiver;
 import dev.stator.conformance.crash.RollingRestarts.Start;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.protocol.encoding.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

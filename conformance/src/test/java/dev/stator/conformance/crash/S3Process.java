@@ -2,14 +2,14 @@ package dev.stator.conformance.crash;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.archive.importexport.Bucket;
+import dev.stator.archive.objects.ObjectStore;
 import dev.stator.conformance.clients.Installed;
-import dev.stator.server.archive.S3ObjectStore;
-import dev.stator.server.archive.S3Server;
-import dev.stator.server.buckets.S3Bucket;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.S3Access;
-import dev.stator.storage.archive.objects.ObjectStore;
-import dev.stator.storage.transfer.Bucket;
+import dev.stator.server.roles.archive.S3ObjectStore;
+import dev.stator.server.roles.archive.S3Server;
+import dev.stator.server.roles.buckets.S3Bucket;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

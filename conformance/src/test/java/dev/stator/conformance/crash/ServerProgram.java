@@ -24,7 +24,7 @@ public final class ServerProgram {
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+UseSerialGC",
                     "-Djava.library.path="
-                            + Path.of("../server/target/lib/native").toAbsolutePath(),
+                            + Path.of("../database/server/target/lib/native").toAbsolutePath(),
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow");
 
@@ -67,7 +67,7 @@ public final class ServerProgram {
                 shift 3
                 . ../bin/programs
                 flags_of server "$@"
-                exec "$java" $tuning $jvm_flags -Djava.library.path="$PWD/../server/target/lib/native" -cp "$classes" "$main" "$@"
+                exec "$java" $tuning $jvm_flags -Djava.library.path="$PWD/../database/server/target/lib/native" -cp "$classes" "$main" "$@"
                 """;
         return List.of("sh", "-c", script, budget, JAVA.getFirst(), CLASS_PATH, MAIN);
     }

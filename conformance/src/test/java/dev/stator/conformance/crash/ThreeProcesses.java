@@ -3,9 +3,9 @@ package dev.stator.conformance.crash;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.bootstrap.identity.NodeIdentity;
 import dev.stator.conformance.clients.KeyedTable;
-import dev.stator.storage.disk.FileDisk;
-import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storageengine.disk.FileDisk;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

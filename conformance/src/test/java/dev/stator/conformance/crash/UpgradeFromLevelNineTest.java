@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
 import dev.stator.conformance.crash.RollingRestarts.Start;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.protocol.encoding.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -182,7 +182,7 @@ class FeatureExamplesTest {
     /** Replaces the server's port and the page's other ports by free ones. */
     private static Shell openShell(Path directory, int... otherPorts) throws Exception {
         Installed.require(
-                Files.exists(ROOT.resolve("tools/target/stator-tools.jar")),
+                Files.exists(ROOT.resolve("database/tools/target/stator-tools.jar")),
                 "the programs are not built: ./build does it");
         Installed.require(
                 Installed.works(directory, "sh", "-c", "aws --version && python3 --version"),

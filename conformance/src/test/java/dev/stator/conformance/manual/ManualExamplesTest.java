@@ -65,7 +65,7 @@ class ManualExamplesTest {
 
     private void followManual(String javaOptions) throws Exception {
         Installed.require(
-                Files.exists(ROOT.resolve("tools/target/stator-tools.jar")),
+                Files.exists(ROOT.resolve("database/tools/target/stator-tools.jar")),
                 "the programs are not built: ./build does it");
         Installed.require(
                 Installed.works(directory, "sh", "-c", "aws --version && openssl version")
@@ -144,16 +144,18 @@ class ManualExamplesTest {
                 bin.resolve("stator"),
                 StandardCopyOption.COPY_ATTRIBUTES);
         Files.createSymbolicLink(lib.resolve("programs"), ROOT.resolve("bin/programs"));
-        Files.createSymbolicLink(lib.resolve("native"), ROOT.resolve("server/target/lib/native"));
+        Files.createSymbolicLink(
+                lib.resolve("native"), ROOT.resolve("database/server/target/lib/native"));
         for (String module : List.of("server", "tools")) {
             String jar = "stator-" + module + ".jar";
-            Files.createSymbolicLink(home.resolve(jar), ROOT.resolve(module + "/target/" + jar));
+            Files.createSymbolicLink(
+                    home.resolve(jar), ROOT.resolve("database/" + module + "/target/" + jar));
         }
         // As in the Linux archive, a start-up cache halves the work of each start of a server.
         Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
         Files.createSymbolicLink(
                 lib.resolve("server.aot"),
-                ServerProgram.cacheOf(ROOT.resolve("server/target/stator-server.jar")));
+                ServerProgram.cacheOf(ROOT.resolve("database/server/target/stator-server.jar")));
         shell.run("cd ~/program/bin; chmod +x stator");
     }
 

@@ -13,9 +13,9 @@ class LaunchScriptTest {
             """
             set -u
             . ../bin/launch
-            root=$0 JAVA_HOME=$0 STATOR_AOT=on program=$0/server/target/stator-server
+            root=$0 JAVA_HOME=$0 STATOR_AOT=on program=$0/database/server/target/stator-server
             tuning= java_flags=()
-            mkdir -p "$root/server/target"
+            mkdir -p "$root/database/server/target"
             touch "$program.jar" "$root/release"
             nice >"$root/niceness"
             limit=$1
@@ -35,8 +35,8 @@ class LaunchScriptTest {
                         .start();
         assertThat(start.getInputStream()).hasContent("");
         assertThat(start.waitFor()).isZero();
-        assertThat(root.resolve("server/target/stator-server.trained")).exists();
-        return root.resolve("server/target/stator-server.training.log");
+        assertThat(root.resolve("database/server/target/stator-server.trained")).exists();
+        return root.resolve("database/server/target/stator-server.training.log");
     }
 
     @Test

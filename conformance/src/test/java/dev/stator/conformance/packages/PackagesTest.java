@@ -44,7 +44,7 @@ class PackagesTest {
     @BeforeAll
     static void makePackages() throws IOException, InterruptedException {
         assumeTrue(
-                Files.exists(ROOT.resolve("tools/target/stator-tools.jar")),
+                Files.exists(ROOT.resolve("database/tools/target/stator-tools.jar")),
                 "there are programs to pack: ./build makes them");
         open(packages);
         if (!isPackedAlready()) {
@@ -69,7 +69,9 @@ class PackagesTest {
                 ROOT.resolve("target").toFile().listFiles((_, name) -> name.endsWith("x64.tar.gz"));
         return archives != null
                 && archives.length == 1
-                && Stream.of("server/target/stator-server.jar", "tools/target/stator-tools.jar")
+                && Stream.of(
+                                "database/server/target/stator-server.jar",
+                                "database/tools/target/stator-tools.jar")
                         .map(jar -> ROOT.resolve(jar).toFile())
                         .allMatch(jar -> jar.lastModified() < archives[0].lastModified());
     }
@@ -114,7 +116,7 @@ class PackagesTest {
     @Test
     void theStartUpCacheHasProfilesOfANodeOfACluster() throws Exception {
         String listsThem = "-XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:+AOTPrintTrainingInfo";
-        String counts = "\"$0\" node --version | grep -c '^  C dev/stator/server/rpc/'";
+        String counts = "\"$0\" node --version | grep -c '^  C dev/stator/server/network/rpc/'";
         String compilations =
                 Program.run(
                         home,
@@ -159,7 +161,9 @@ class PackagesTest {
 
     @Test
     void theProgramOfTheTestingJarHasTheNotices() throws IOException {
-        Path program = ROOT.resolve("testing/target/classes/dev/stator/testing/program.zip");
+        Path program =
+                ROOT.resolve(
+                        "client-libraries/testing/target/classes/dev/stator/testing/program.zip");
         try (ZipFile zip = new ZipFile(program.toFile())) {
             assertThat(zip.stream().map(entry -> entry.getName()))
                     .contains(

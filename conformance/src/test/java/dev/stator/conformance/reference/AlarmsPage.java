@@ -4,7 +4,7 @@ import static dev.stator.conformance.reference.Page.coded;
 import static dev.stator.conformance.reference.Page.markdown;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.alarms.AlarmKind;
+import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.tools.report.Problem;
 import java.util.ArrayList;
 import java.util.List;

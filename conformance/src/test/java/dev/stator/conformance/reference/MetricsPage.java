@@ -1,6 +1,6 @@
 package dev.stator.conformance.reference;
 
-import dev.stator.server.metrics.Metric;
+import dev.stator.server.monitoring.metrics.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

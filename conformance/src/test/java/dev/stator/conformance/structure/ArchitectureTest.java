@@ -2,7 +2,6 @@ package dev.stator.conformance.structure;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,61 +9,84 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Arrows point down only, packages form no cycles, and the core is pure. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
     private static final String[] PURE = {
-        "dev.stator.model..", "dev.stator.replication..", "dev.stator.core.."
+        "dev.stator.model..",
+        "dev.stator.replication..",
+        "dev.stator.protocol..",
+        "dev.stator.api..",
+        "dev.stator.storagenode..",
+        "dev.stator.controlplane..",
+        "dev.stator.router..",
+        "dev.stator.consumers.."
     };
 
     /** The protocols outside the core that the simulator runs with its own time and randomness. */
     private static final String[] ENTRY = {
-        "dev.stator.storage.formation..", "dev.stator.storage.join.."
+        "dev.stator.bootstrap.formation..", "dev.stator.bootstrap.join.."
     };
 
     private final JavaClasses classes = MainClasses.all();
 
-    @Test
-    void modulesDependOnLowerModulesOnly() {
-        layeredArchitecture()
-                .consideringOnlyDependenciesInLayers()
-                .layer("model")
-                .definedBy("dev.stator.model..")
-                .layer("replication")
-                .definedBy("dev.stator.replication..")
-                .layer("interchange")
-                .definedBy("dev.stator.interchange..")
-                .layer("core")
-                .definedBy("dev.stator.core..")
-                .layer("storage")
-                .definedBy("dev.stator.storage..")
-                .layer("server")
-                .definedBy("dev.stator.server..")
-                .layer("simulator")
-                .definedBy("dev.stator.simulator..")
-                .optionalLayer("tools")
-                .definedBy("dev.stator.tools..")
-                .layer("benchmarks")
-                .definedBy("dev.stator.benchmarks..")
-                .whereLayer("benchmarks")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("server")
-                .mayOnlyBeAccessedByLayers("benchmarks")
-                .whereLayer("simulator")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("tools")
-                .mayOnlyBeAccessedByLayers("benchmarks")
-                .whereLayer("interchange")
-                .mayOnlyBeAccessedByLayers("storage", "server", "simulator", "tools", "benchmarks")
-                .whereLayer("storage")
-                .mayOnlyBeAccessedByLayers("server", "simulator", "benchmarks")
-                .whereLayer("core")
-                .mayOnlyBeAccessedByLayers("storage", "server", "simulator", "benchmarks")
-                .whereLayer("replication")
-                .mayOnlyBeAccessedByLayers("core", "storage", "server", "simulator", "benchmarks")
+    /** Maven alone would let a module use all that its dependencies use. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    model         | ''
+                    replication   | ''
+                    interchange   | model
+                    protocol      | model replication
+                    api           | model replication protocol
+                    storagenode   | model replication protocol
+                    controlplane  | model replication protocol api
+                    router        | model replication protocol api
+                    consumers     | model replication protocol api router
+                    storageengine | model replication protocol storagenode
+                    bootstrap     | model replication protocol storageengine
+                    archive       | model replication protocol api interchange controlplane storagenode storageengine
+                    tools         | model interchange
+                    reporter      | ''
+                    """)
+    void aModuleUsesOnlyThoseThatItMay(String module, String allowed) {
+        String[] packages =
+                Stream.of((module + " generator " + allowed).strip().split(" "))
+                        .map(name -> "dev.stator." + name + "..")
+                        .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage(packages[0])
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("dev.stator..")
+                                .and(DescribedPredicate.not(resideInAnyPackage(packages))))
+                .check(classes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server, benchmarks",
+        "tools, benchmarks",
+        "simulator, spec",
+        "benchmarks, conformance"
+    })
+    void aProgramIsUsedOnlyByWhatMeasuresOrChecksIt(String program, String user) {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "dev.stator." + program + "..", "dev.stator." + user + "..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.stator." + program + "..")
                 .check(classes);
     }
 

@@ -37,7 +37,7 @@ class ClassCyclesTest {
         Map<String, Set<String>> largest = new TreeMap<>();
         usesByPackage().forEach((name, uses) -> largest.put(name, largestCycle(uses)));
 
-        assertThat(largest).containsKey("dev.stator.core.partition");
+        assertThat(largest).containsKey("dev.stator.storagenode.partition");
         assertThat(faults(largest, EXEMPTIONS)).isEmpty();
     }
 

@@ -90,7 +90,7 @@ class ManualTest {
     /** The first column and the sentences "logs `…`" quote messages; "…" is a part that varies. */
     @Test
     void troubleshootingQuotesMessagesOfTheCode() throws IOException {
-        String sources = JOINED_LITERALS.matcher(mainSources()).replaceAll("");
+        String sources = JOINED_LITERALS.matcher(MainSources.text(_ -> true)).replaceAll("");
         String page = prose(DOCS.resolve("operate/failures.md"));
         Set<String> messages = found(CODED, String.join("\n", found(FIRST_CELL, page)));
         assertThat(messages).isNotEmpty();
@@ -110,7 +110,7 @@ class ManualTest {
                         .skip(1)
                         .toList();
         assertThat(rows).isNotEmpty();
-        List<Path> tests = files("Test.java", "server/src/test", "conformance/src/test");
+        List<Path> tests = files("Test.java", "database/server/src/test", "conformance/src/test");
         for (String row : rows) {
             Matcher named = LAST_CELL_TEST.matcher(row);
             assertThat(named.find()).as("names a test: %s", row).isTrue();
@@ -157,16 +157,6 @@ class ManualTest {
         Set<String> found = new TreeSet<>();
         pattern.matcher(text).results().forEach(match -> found.add(match.group(1)));
         return found;
-    }
-
-    private static String mainSources() throws IOException {
-        StringBuilder all = new StringBuilder();
-        for (String module : List.of("replication", "core", "storage", "server", "tools")) {
-            for (Path file : files(".java", module + "/src/main")) {
-                all.append(Files.readString(file));
-            }
-        }
-        return all.toString();
     }
 
     private static List<Path> files(String ending, String... roots) throws IOException {

@@ -6,13 +6,13 @@ import dev.stator.conformance.reference.AlarmsPage;
 import dev.stator.conformance.reference.CommandPages;
 import dev.stator.conformance.reference.ConfigurationPage;
 import dev.stator.conformance.reference.MetricsPage;
-import dev.stator.core.alarms.AlarmKind;
 import dev.stator.interchange.command.CommandHelp;
 import dev.stator.interchange.command.CommandList;
+import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.server.cli.StatorCommand;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.Variable;
-import dev.stator.server.metrics.Metric;
+import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,17 +146,7 @@ class ReferenceTest {
 
     /** Returns them without the declarations of the alarms. */
     private static String mainSources() throws IOException {
-        StringBuilder all = new StringBuilder();
-        for (String module : List.of("replication", "core", "storage", "server", "tools")) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(module + "/src/main/java"))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    if (!file.endsWith("AlarmKind.java")) {
-                        all.append(Files.readString(file));
-                    }
-                }
-            }
-        }
-        return all.toString();
+        return MainSources.text(file -> !file.endsWith("AlarmKind.java"));
     }
 
     private static String read(String file) throws IOException {

@@ -1,10 +1,10 @@
 package dev.stator.simulator.capacity;
 
-import dev.stator.core.wire.ThrottlingChange;
-import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.plot.Plot;
 import dev.stator.model.plot.Plot.Pen;
 import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.protocol.throttling.ThrottlingChange;
+import dev.stator.protocol.throttling.ThrottlingSetting;
 import java.util.Arrays;
 import java.util.Optional;
 

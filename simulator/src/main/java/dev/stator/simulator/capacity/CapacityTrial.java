@@ -1,7 +1,7 @@
 package dev.stator.simulator.capacity;
 
-import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.protocol.throttling.ThrottlingSetting;
 import dev.stator.simulator.cluster.SimulatedNetwork.Sieve;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.util.ArrayList;

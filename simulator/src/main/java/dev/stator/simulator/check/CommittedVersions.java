@@ -1,9 +1,9 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.history.ItemForm;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.simulator.engine.Simulation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

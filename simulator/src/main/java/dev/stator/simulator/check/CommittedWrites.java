@@ -1,6 +1,6 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.store.StoreWrite;
+import dev.stator.protocol.store.StoreWrite;
 
 /**
  * Is told what was committed: every change of an item, each once, those of one item in the order of

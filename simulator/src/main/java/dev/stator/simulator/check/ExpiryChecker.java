@@ -1,12 +1,12 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;

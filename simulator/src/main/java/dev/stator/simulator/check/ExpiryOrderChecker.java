@@ -1,12 +1,12 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreWrite;
-import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;

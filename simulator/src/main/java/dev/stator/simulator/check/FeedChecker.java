@@ -1,12 +1,5 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.ChangeRecord;
-import dev.stator.core.format.Command;
-import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.TableCatalog;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.capacity.IndexEntry;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -14,6 +7,13 @@ import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.ChangeRecord;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;

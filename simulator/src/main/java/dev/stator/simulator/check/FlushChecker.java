@@ -1,12 +1,11 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StreamEntry;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StorePosition;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.protocol.format.StreamEntry;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.SnapshotMessage;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StorePosition;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -14,6 +13,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,8 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -13,6 +12,7 @@ import dev.stator.replication.NodeMessage;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,11 +1,10 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.Message;
+import dev.stator.api.catalogue.Operation;
 import dev.stator.model.error.ApiError;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -13,6 +12,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.fault.GrayFailure;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StreamEntry;
-import dev.stator.core.node.ReplicaStatus;
+import dev.stator.protocol.format.StreamEntry;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.storage.changelog.ChangeLog;
-import dev.stator.storage.changelog.ChangeVisitor;
+import dev.stator.storageengine.changelog.ChangeLog;
+import dev.stator.storageengine.changelog.ChangeVisitor;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;

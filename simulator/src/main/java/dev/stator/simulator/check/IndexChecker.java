@@ -1,12 +1,12 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.capacity.IndexEntry;
 import dev.stator.model.table.IndexEntries;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,17 +1,17 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.Dating;
-import dev.stator.core.format.PartitionState;
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.PartitionState;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;

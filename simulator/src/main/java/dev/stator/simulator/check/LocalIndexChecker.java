@@ -1,15 +1,15 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.SealedRow;
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreRange;
-import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableSchema;
+import dev.stator.protocol.format.SealedRow;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.store.StoreRange;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.io.IOException;

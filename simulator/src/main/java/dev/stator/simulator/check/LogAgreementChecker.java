@@ -1,13 +1,13 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;

@@ -1,14 +1,14 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminMessage;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.error.ApiError;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.AdminMessage;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.wire.AdminRequest.DescribeAccess;
-import dev.stator.core.wire.Envelope;
+import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
+import dev.stator.protocol.messages.Envelope;
 import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.wire.AdminMessage.AdminAnswer;
-import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminRequest.DescribeAccess;
-import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.Envelope;
+import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
+import dev.stator.protocol.messages.AdminMessage.AdminCall;
+import dev.stator.protocol.messages.Envelope;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Simulation;
 import java.util.HashMap;

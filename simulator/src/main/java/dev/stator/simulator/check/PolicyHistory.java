@@ -1,6 +1,6 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.wire.AdminRequest.DescribeAccess;
+import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
 import dev.stator.simulator.cluster.SignedRequest.RouterRun;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

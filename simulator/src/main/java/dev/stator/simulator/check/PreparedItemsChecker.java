@@ -1,7 +1,7 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;

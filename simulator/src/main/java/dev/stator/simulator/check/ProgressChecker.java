@@ -1,6 +1,6 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.SimulatedCluster;

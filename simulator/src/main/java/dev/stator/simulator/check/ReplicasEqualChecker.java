@@ -1,16 +1,16 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.PartitionState;
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StorePosition;
-import dev.stator.core.store.StoreRange;
-import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.protocol.format.PartitionState;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.store.StorePosition;
+import dev.stator.protocol.store.StoreRange;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

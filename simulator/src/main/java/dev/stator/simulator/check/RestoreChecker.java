@@ -1,7 +1,5 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.Dating;
-import dev.stator.core.store.StoreBatch;
 import dev.stator.model.Item;
 import dev.stator.model.history.History;
 import dev.stator.model.history.ItemCall;
@@ -12,6 +10,8 @@ import dev.stator.model.history.ItemOutcome;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;

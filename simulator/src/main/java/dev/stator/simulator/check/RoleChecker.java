@@ -1,12 +1,12 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.NodeRole;
+import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

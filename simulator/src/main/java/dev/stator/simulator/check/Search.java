@@ -1,11 +1,9 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ExpressionAttributes;
-import dev.stator.core.operations.api.ReadProjection;
-import dev.stator.core.operations.api.ReturnConsumedCapacity;
-import dev.stator.core.operations.api.SearchVectorsResponse;
-import dev.stator.core.operations.queries.SearchVectorsRequest;
+import dev.stator.api.shapes.ExpressionAttributes;
+import dev.stator.api.shapes.ReadProjection;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.SearchVectorsResponse;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
@@ -13,6 +11,8 @@ import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.VectorSchema;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.queries.SearchVectorsRequest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;

@@ -1,15 +1,15 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.operations.api.SearchVectorsResponse;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreWrite;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
+import dev.stator.api.shapes.SearchVectorsResponse;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.simulator.cluster.ShardWatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.autoadmin.records.BackupRecords;
-import dev.stator.core.format.Command;
-import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.PartitionState;
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.SplitHistory;
-import dev.stator.core.wire.Backup;
-import dev.stator.core.wire.ScrubState;
+import dev.stator.controlplane.autoadmin.records.BackupRecords;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
+import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.PartitionState;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.SplitHistory;
+import dev.stator.protocol.scrub.ScrubState;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

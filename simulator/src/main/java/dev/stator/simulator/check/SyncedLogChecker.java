@@ -1,10 +1,9 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
@@ -14,6 +13,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,17 +1,17 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.operations.api.StreamRecord;
-import dev.stator.core.operations.streams.StreamPositions;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
-import dev.stator.core.triggers.Mapping;
-import dev.stator.core.triggers.MappingProgress;
+import dev.stator.api.shapes.StreamRecord;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
+import dev.stator.router.consumertable.Mapping;
+import dev.stator.router.consumertable.MappingProgress;
+import dev.stator.router.operations.streams.StreamPositions;
 import dev.stator.simulator.engine.Simulation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,11 +1,5 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.triggers.MappingProgress;
-import dev.stator.core.wire.AdminMessage;
-import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.ScrubFinding;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
@@ -14,8 +8,14 @@ import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
 import dev.stator.model.history.Sighting;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.messages.AdminMessage;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.scrub.ScrubFinding;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupMessage;
+import dev.stator.router.consumertable.MappingProgress;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.jobs.LoadPort;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.Simulation;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.autoadmin.context.ArchivePort;
-import dev.stator.core.autoadmin.context.OldArchivePort;
-import dev.stator.core.jobs.JobWorker;
-import dev.stator.core.wire.ArchiveAssignment;
-import dev.stator.core.wire.ArchiveOrders;
-import dev.stator.core.wire.ArchiveReport;
-import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.jobs.JobWorker;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.ArchiveAssignment;
-import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.archive.compaction.Archivist;
+import dev.stator.archive.compaction.ArchivistOptions;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.simulator.plant.WrongArchives;
-import dev.stator.storage.archive.fold.Archivist;
-import dev.stator.storage.archive.fold.ArchivistOptions;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.canary.CanaryRole;
-import dev.stator.core.canary.CanaryTiming;
-import dev.stator.core.canary.Probe;
-import dev.stator.core.wire.CanaryMessage;
-import dev.stator.core.wire.ClusterNode;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.NodeRole;
+import dev.stator.protocol.canary.CanaryRole;
+import dev.stator.protocol.canary.CanaryTiming;
+import dev.stator.protocol.canary.Probe;
+import dev.stator.protocol.messages.CanaryMessage;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.store.StorePosition;
+import dev.stator.protocol.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.storage.changelog.ChangeLog;
-import dev.stator.storage.disk.DiskFile;
-import dev.stator.storage.disk.SimulatedDisk;
+import dev.stator.storageengine.changelog.ChangeLog;
+import dev.stator.storageengine.disk.DiskFile;
+import dev.stator.storageengine.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

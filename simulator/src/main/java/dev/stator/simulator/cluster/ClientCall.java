@@ -1,6 +1,6 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.clock.ClockComparison;
-import dev.stator.core.clock.ClockMajority;
+import dev.stator.protocol.clock.ClockComparison;
+import dev.stator.protocol.clock.ClockMajority;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;

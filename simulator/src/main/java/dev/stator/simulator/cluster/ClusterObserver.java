@@ -1,11 +1,11 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.Envelope;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.List;
 
 /** Is told what happens inside the cluster, where no client can see it. Must not interfere. */

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.port.ShardPort;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import dev.stator.storagenode.shard.port.ShardPort;
 
 /** The part of a shard's port that the simulator does not run. */
 abstract class DeclinedShardPort implements ShardPort {

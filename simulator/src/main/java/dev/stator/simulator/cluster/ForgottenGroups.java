@@ -1,11 +1,11 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.MembershipMessage;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.Recipients;
-import dev.stator.core.wire.SplitMessage;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.MembershipMessage;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.Recipients;
+import dev.stator.protocol.messages.SplitMessage;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,17 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.jobs.JobWorker;
-import dev.stator.core.jobs.LoadPort;
+import dev.stator.archive.importexport.TransferRuns;
+import dev.stator.archive.jobs.ArchiveSource;
+import dev.stator.archive.jobs.ArchiveWorker;
+import dev.stator.archive.jobs.ItemSource;
+import dev.stator.archive.jobs.JobRun;
+import dev.stator.archive.old.OldArchives;
+import dev.stator.archive.old.OldSource;
+import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.jobs.JobWorker;
+import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.simulator.plant.WrongArchives;
-import dev.stator.storage.archive.jobs.ArchiveSource;
-import dev.stator.storage.archive.jobs.ArchiveWorker;
-import dev.stator.storage.archive.jobs.ItemSource;
-import dev.stator.storage.archive.jobs.JobRun;
-import dev.stator.storage.archive.layer.Epoch;
-import dev.stator.storage.archive.old.OldArchives;
-import dev.stator.storage.archive.old.OldSource;
-import dev.stator.storage.transfer.TransferRuns;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.store.StorePosition;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import dev.stator.simulator.engine.RareEvent;

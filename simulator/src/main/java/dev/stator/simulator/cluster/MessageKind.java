@@ -1,8 +1,8 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.CanaryMessage;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.TokenMessage;
+import dev.stator.protocol.messages.CanaryMessage;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.TokenMessage;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
 import java.util.ArrayList;

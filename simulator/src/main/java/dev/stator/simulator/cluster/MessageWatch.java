@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.IndexMessage;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
-import dev.stator.core.wire.SnapshotMessage;
-import dev.stator.core.wire.SplitMessage;
-import dev.stator.core.wire.TransactionId;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.items.TransactionId;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.SnapshotMessage;
+import dev.stator.protocol.messages.SplitMessage;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
 import dev.stator.simulator.engine.RareEvent;

@@ -1,43 +1,43 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.admission.Throttling;
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.jobs.LoadPort;
-import dev.stator.core.metadata.MemDs;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.port.ShardSetup;
-import dev.stator.core.operations.context.Peers;
-import dev.stator.core.relay.Relay;
-import dev.stator.core.store.StorePosition;
-import dev.stator.core.store.StoreRanges;
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.CanaryMessage;
-import dev.stator.core.wire.ClusterNode;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.NodeList;
-import dev.stator.core.wire.NodeRole;
-import dev.stator.core.wire.Recipients;
-import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.bootstrap.formation.Inquiry.Activity;
+import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.join.MemberPort;
+import dev.stator.controlplane.memds.MemDs;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.jobs.LoadPort;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.CanaryMessage;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Recipients;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.relay.Relay;
+import dev.stator.protocol.store.StorePosition;
+import dev.stator.protocol.store.StoreRanges;
+import dev.stator.protocol.throttling.ThrottlingSetting;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.router.operations.context.Peers;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.changelog.Backlog;
-import dev.stator.storage.changelog.ChangeLog;
-import dev.stator.storage.formation.Inquiry.Activity;
-import dev.stator.storage.identity.RunHistory;
-import dev.stator.storage.join.MemberPort;
-import dev.stator.storage.store.MemoryPartitionStore;
-import dev.stator.storage.wal.SharedWal;
-import dev.stator.storage.wal.WalVisitor;
+import dev.stator.storageengine.changelog.Backlog;
+import dev.stator.storageengine.changelog.ChangeLog;
+import dev.stator.storageengine.store.MemoryPartitionStore;
+import dev.stator.storageengine.wal.SharedWal;
+import dev.stator.storageengine.wal.WalVisitor;
+import dev.stator.storagenode.shard.ReplicaStatus;
+import dev.stator.storagenode.shard.port.ShardSetup;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -416,7 +416,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         return admin;
     }
 
-    /** See {@link dev.stator.core.node.port.ShardPort#disownDamage}. */
+    /** See {@link dev.stator.storagenode.shard.port.ShardPort#disownDamage}. */
     void disown(int shard, StoreRanges damage) {
         storeProcess().disown(shard, shards.size(), damage);
     }

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.storage.archive.old.OldArchives;
-import dev.stator.storage.archive.old.Place;
+import dev.stator.archive.old.OldArchives;
+import dev.stator.archive.old.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;

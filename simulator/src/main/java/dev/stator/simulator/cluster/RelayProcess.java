@@ -1,11 +1,11 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.relay.Paths;
-import dev.stator.core.relay.Relay;
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.ClusterNode;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.RelayMessage;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.RelayMessage;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.relay.Paths;
+import dev.stator.protocol.relay.Relay;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.replication.GroupId;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.admission.ClientCalls;
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message.PartitionAnswer;
-import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.protocol.admission.ClientCalls;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message.PartitionAnswer;
+import dev.stator.protocol.messages.Message.PartitionCall;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StorePosition;
-import dev.stator.core.wire.Envelope;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

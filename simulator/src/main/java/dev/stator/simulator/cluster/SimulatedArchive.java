@@ -1,8 +1,8 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.objects.BlockSeal;
 import dev.stator.generator.Withers;
-import dev.stator.storage.archive.manifest.Manifests;
-import dev.stator.storage.archive.objects.BlockSeal;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 

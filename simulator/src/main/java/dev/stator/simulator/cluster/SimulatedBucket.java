@@ -1,8 +1,8 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.transfer.TransferSpec;
+import dev.stator.archive.importexport.Bucket;
 import dev.stator.interchange.files.ExportLayout;
-import dev.stator.storage.transfer.Bucket;
+import dev.stator.protocol.importexport.TransferSpec;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -1,8 +1,8 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.port.IncomingFile;
-import dev.stator.core.store.StoreWrite;
-import dev.stator.storage.store.StoreFile;
+import dev.stator.protocol.store.StoreWrite;
+import dev.stator.storageengine.store.StoreFile;
+import dev.stator.storagenode.shard.port.IncomingFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

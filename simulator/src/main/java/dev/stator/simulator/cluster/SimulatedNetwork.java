@@ -1,18 +1,18 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminMessage;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.MessageCodec;
-import dev.stator.core.wire.MetadataMessage;
-import dev.stator.core.wire.RelayMessage;
+import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.AdminMessage;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.MessageCodec;
+import dev.stator.protocol.messages.MetadataMessage;
+import dev.stator.protocol.messages.RelayMessage;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.identity.RunHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,17 +1,17 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.format.ArchiveRecord;
+import dev.stator.archive.log.LogObjectName;
+import dev.stator.archive.log.LogObjectReader;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.archive.objects.MissingPlaceException;
+import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.objects.ObjectStore.Listed;
+import dev.stator.archive.objects.WrongKeyException;
+import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.storage.archive.log.LogObjectName;
-import dev.stator.storage.archive.log.LogObjectReader;
-import dev.stator.storage.archive.objects.BlockSeal;
-import dev.stator.storage.archive.objects.MissingPlaceException;
-import dev.stator.storage.archive.objects.ObjectStore;
-import dev.stator.storage.archive.objects.ObjectStore.Listed;
-import dev.stator.storage.archive.objects.WrongKeyException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.archive.objects.MemoryObjectStore;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.archive.objects.ObjectStore;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.storage.archive.objects.MemoryObjectStore;
-import dev.stator.storage.archive.objects.MissingObjectException;
-import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

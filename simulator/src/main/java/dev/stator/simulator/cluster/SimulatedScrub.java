@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.port.ArchiveCopy;
-import dev.stator.core.node.port.ScrubLimits;
-import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.node.port.SnapshotView;
-import dev.stator.core.store.StoreWrite;
-import dev.stator.core.wire.ScrubFinding;
+import dev.stator.protocol.scrub.ScrubFinding;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
+import dev.stator.storagenode.shard.port.ArchiveCopy;
+import dev.stator.storagenode.shard.port.ScrubLimits;
+import dev.stator.storagenode.shard.port.ScrubPort;
+import dev.stator.storagenode.shard.port.SnapshotView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

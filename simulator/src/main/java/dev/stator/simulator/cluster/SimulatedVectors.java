@@ -1,14 +1,14 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.store.StoreRange;
-import dev.stator.core.vector.VectorBlock;
-import dev.stator.core.vector.VectorCache;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.store.StoreRange;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.store.SharedVectorCache;
+import dev.stator.storageengine.store.SharedVectorCache;
+import dev.stator.storagenode.vector.VectorBlock;
+import dev.stator.storagenode.vector.VectorCache;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;

@@ -1,6 +1,6 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.archive.objects.ObjectStore;
 import java.util.function.LongSupplier;
 
 /** A thread of a node that runs one blocking step after the other against the object store. */

@@ -1,15 +1,15 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.partition.PartitionHost.Urgency;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StorePosition;
-import dev.stator.core.store.StoreRanges;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StorePosition;
+import dev.stator.protocol.store.StoreRanges;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.store.MemoryPartitionStore;
-import dev.stator.storage.store.PendingBatches;
-import dev.stator.storage.store.StoreFile;
+import dev.stator.storageengine.store.MemoryPartitionStore;
+import dev.stator.storageengine.store.PendingBatches;
+import dev.stator.storageengine.store.StoreFile;
+import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.consumer.ConsumerPort;
-import dev.stator.core.consumer.RequestPort;
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.context.Peers;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.consumers.streams.ConsumerPort;
 import dev.stator.model.error.ApiError;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.router.consumertable.RequestPort;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.Peers;
 import dev.stator.simulator.plant.ForgetsParents;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.function.BiConsumer;

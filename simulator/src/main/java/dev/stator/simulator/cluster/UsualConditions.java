@@ -1,10 +1,10 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.autoadmin.context.StreamPeriods;
-import dev.stator.core.node.port.SplitLimits;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.controlplane.autoadmin.context.StreamPeriods;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.Limits;
 import dev.stator.simulator.engine.Latency;
+import dev.stator.storagenode.shard.port.SplitLimits;
 import java.util.function.Consumer;
 
 /**

@@ -1,10 +1,10 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.ClusterNode;
-import dev.stator.core.wire.Compatibility;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.NodeList;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Compatibility;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.wal.SharedWal;
+import dev.stator.storageengine.wal.SharedWal;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;

@@ -1,9 +1,9 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FrameChecksum;
-import dev.stator.core.wire.MessageCodec;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.protocol.encoding.FrameChecksum;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.MessageCodec;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.SplittableRandom;

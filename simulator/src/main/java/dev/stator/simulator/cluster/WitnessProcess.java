@@ -1,16 +1,16 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.port.ArchiveCopy;
-import dev.stator.core.node.port.ArchiveCopy.Outcome;
-import dev.stator.core.partition.PartitionHost.Collector;
-import dev.stator.core.wire.ArchiveOrders;
-import dev.stator.core.wire.ArchiveReport;
+import dev.stator.archive.read.ArchiveReader;
+import dev.stator.archive.scrub.ArchiveWitness;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.storage.archive.layer.Epoch;
-import dev.stator.storage.archive.read.ArchiveReader;
-import dev.stator.storage.archive.witness.ArchiveWitness;
+import dev.stator.storagenode.partition.PartitionHost.Collector;
+import dev.stator.storagenode.shard.port.ArchiveCopy;
+import dev.stator.storagenode.shard.port.ArchiveCopy.Outcome;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.entry;
 
+import dev.stator.bootstrap.join.EntryPort.Reply;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.storage.join.EntryPort.Reply;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

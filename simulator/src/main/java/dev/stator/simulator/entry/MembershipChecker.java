@@ -1,11 +1,11 @@
 package dev.stator.simulator.entry;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.wire.ClusterNode;
-import dev.stator.core.wire.NodeList;
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-import dev.stator.storage.formation.Genesis;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

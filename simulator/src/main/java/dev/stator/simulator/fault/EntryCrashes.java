@@ -1,7 +1,7 @@
 package dev.stator.simulator.fault;
 
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.storage.disk.SimulatedDisk;
+import dev.stator.storageengine.disk.SimulatedDisk;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 

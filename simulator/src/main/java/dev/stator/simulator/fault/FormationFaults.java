@@ -1,6 +1,5 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
@@ -9,6 +8,7 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -9,7 +9,7 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.disk.SimulatedDisk;
+import dev.stator.storageengine.disk.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

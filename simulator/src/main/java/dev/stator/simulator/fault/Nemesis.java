@@ -1,6 +1,6 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;

@@ -1,8 +1,8 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.wire.AdminMessage;
-import dev.stator.core.wire.IndexMessage;
-import dev.stator.core.wire.MetadataMessage;
+import dev.stator.protocol.messages.AdminMessage;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.simulator.cluster.MessageKind;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;

@@ -1,15 +1,15 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.autoadmin.context.StreamPeriods;
-import dev.stator.core.node.port.SplitLimits;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.controlplane.autoadmin.context.StreamPeriods;
 import dev.stator.generator.Withers;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.Limits;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.feature.Feature;
+import dev.stator.storagenode.shard.port.SplitLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

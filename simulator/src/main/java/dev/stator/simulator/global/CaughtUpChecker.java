@@ -1,7 +1,7 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ReplicaUpdate;
-import dev.stator.core.operations.api.ReturnValue;
-import dev.stator.core.operations.tables.DeleteTableRequest;
+import dev.stator.api.shapes.ReplicaUpdate;
+import dev.stator.api.shapes.ReturnValue;
 import dev.stator.model.history.ItemKey;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.tables.DeleteTableRequest;
 import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.ClientCall;

@@ -1,13 +1,13 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.autoadmin.records.SystemItems;
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreWrite;
+import dev.stator.controlplane.autoadmin.records.SystemItems;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.cluster.ClientCall;

@@ -1,13 +1,13 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.wire.KeyVersion;
-import dev.stator.core.wire.PeerAnswer;
-import dev.stator.core.wire.PeerCall;
-import dev.stator.core.wire.ReplicaProgress;
-import dev.stator.core.wire.Version;
-import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.globaltables.PeerAnswer;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.ReplicaProgress;
+import dev.stator.protocol.items.KeyVersion;
+import dev.stator.protocol.items.Version;
+import dev.stator.protocol.items.VersionedItem;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.plant.PlantedBug;

@@ -1,17 +1,17 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.admin.OperatorRequest;
-import dev.stator.core.operations.admin.OperatorResponse;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.api.ReplicaUpdate;
-import dev.stator.core.operations.api.TableOptions;
-import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.tables.DeleteTableRequest;
-import dev.stator.core.wire.TableChange;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ReplicaUpdate;
+import dev.stator.api.shapes.TableOptions;
+import dev.stator.api.shapes.ThroughputSettings;
 import dev.stator.model.admin.RegionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.tables.TableChange;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.admin.OperatorRequest;
+import dev.stator.router.operations.admin.OperatorResponse;
+import dev.stator.router.operations.tables.DeleteTableRequest;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.engine.Coroutine;

@@ -1,16 +1,16 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.admin.OperatorRequest;
-import dev.stator.core.operations.admin.OperatorResponse;
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.admin.ReplicationCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.admin.OperatorRequest;
+import dev.stator.router.operations.admin.OperatorResponse;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedCluster;

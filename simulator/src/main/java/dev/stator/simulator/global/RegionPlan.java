@@ -1,6 +1,6 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.global.GlobalHistory.Incident;
 import java.util.ArrayList;

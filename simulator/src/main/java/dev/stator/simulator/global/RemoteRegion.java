@@ -1,10 +1,9 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.Envelope;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
@@ -21,6 +20,7 @@ import dev.stator.simulator.fault.Nemesis;
 import dev.stator.simulator.fault.Swarm;
 import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,18 +1,18 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.format.Command;
-import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.SealedRow;
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.format.Tombstone;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreWrite;
-import dev.stator.core.wire.Version;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.SealedRow;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.format.Tombstone;
+import dev.stator.protocol.items.Version;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.Words;
 import java.nio.ByteBuffer;

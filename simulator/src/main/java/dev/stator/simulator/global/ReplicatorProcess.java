@@ -1,14 +1,14 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.consumer.ConsumerPort;
-import dev.stator.core.consumer.RequestPort;
-import dev.stator.core.global.Replicator;
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.context.Peers;
-import dev.stator.core.operations.streams.GetRecordsRequest;
-import dev.stator.core.operations.streams.StreamPositions;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.consumers.globaltables.Replicator;
+import dev.stator.consumers.streams.ConsumerPort;
 import dev.stator.model.error.ApiError;
+import dev.stator.router.consumertable.RequestPort;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.streams.GetRecordsRequest;
+import dev.stator.router.operations.streams.StreamPositions;
 import dev.stator.simulator.cluster.TriggerProcess;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;

@@ -1,13 +1,13 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.admission.ThrottlingErrors;
-import dev.stator.core.operations.context.Peers;
-import dev.stator.core.operations.global.PeerRequest;
-import dev.stator.core.operations.global.PeerResponse;
-import dev.stator.core.wire.LinkCodec;
-import dev.stator.core.wire.PeerAnswer;
-import dev.stator.core.wire.PeerCall;
 import dev.stator.model.error.ApiError;
+import dev.stator.protocol.globaltables.PeerAnswer;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.messages.LinkCodec;
+import dev.stator.router.admission.ThrottlingErrors;
+import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.globaltables.PeerRequest;
+import dev.stator.router.operations.globaltables.PeerResponse;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.TriggerProcess;

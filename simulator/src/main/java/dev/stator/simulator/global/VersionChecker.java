@@ -1,9 +1,9 @@
 package dev.stator.simulator.global;
 
-import dev.stator.core.wire.Version;
-import dev.stator.core.wire.VersionedItem;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.items.Version;
+import dev.stator.protocol.items.VersionedItem;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.engine.RareEvent;

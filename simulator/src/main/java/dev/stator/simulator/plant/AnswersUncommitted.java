@@ -1,15 +1,15 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.Command;
-import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;

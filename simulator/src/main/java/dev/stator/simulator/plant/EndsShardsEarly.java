@@ -1,8 +1,8 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.IndexMessage;
-import dev.stator.core.wire.StreamBounds;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.streams.StreamBounds;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

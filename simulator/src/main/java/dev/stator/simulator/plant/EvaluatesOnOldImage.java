@@ -1,11 +1,11 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.GroupId;
 import java.util.ArrayDeque;
 import java.util.HashMap;

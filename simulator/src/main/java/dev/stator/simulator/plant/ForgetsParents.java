@@ -1,8 +1,8 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.DescribeStreamResponse;
-import dev.stator.core.operations.api.StreamDescription;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.api.shapes.DescribeStreamResponse;
+import dev.stator.api.shapes.StreamDescription;
 import java.util.List;
 import java.util.Optional;
 

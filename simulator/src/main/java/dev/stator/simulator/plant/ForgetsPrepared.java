@@ -1,10 +1,10 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.TransactionId;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.TransactionId;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.GroupId;
 import java.util.HashMap;
 import java.util.Map;

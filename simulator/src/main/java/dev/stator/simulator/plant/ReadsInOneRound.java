@@ -1,10 +1,10 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

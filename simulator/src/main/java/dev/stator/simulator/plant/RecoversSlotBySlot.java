@@ -1,7 +1,7 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;

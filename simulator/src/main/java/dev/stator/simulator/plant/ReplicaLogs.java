@@ -1,7 +1,7 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;

@@ -1,8 +1,8 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
-import dev.stator.core.wire.SnapshotMessage.Span;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.SnapshotMessage.SnapshotChunk;
+import dev.stator.protocol.messages.SnapshotMessage.Span;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,15 +1,15 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.Command;
-import dev.stator.core.format.CommandCodec;
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.HealingMessage.RecordsFound;
-import dev.stator.core.wire.IndexMessage;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
 import dev.stator.model.Bytes;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.HealingMessage.RecordsFound;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;

@@ -1,6 +1,6 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.wire.Envelope;
+import dev.stator.protocol.messages.Envelope;
 import dev.stator.replication.NodeId;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.Envelope;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;

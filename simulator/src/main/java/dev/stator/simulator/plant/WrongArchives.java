@@ -1,17 +1,17 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.ArchiveRecord;
-import dev.stator.core.jobs.LoadPort;
-import dev.stator.core.node.port.SpoolIntake;
-import dev.stator.core.wire.ArchiveAssignment;
-import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.ArchivedMoments;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.archive.objects.ObjectStore;
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.simulator.feature.Feature;
-import dev.stator.storage.archive.objects.MissingObjectException;
-import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storagenode.shard.port.SpoolIntake;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

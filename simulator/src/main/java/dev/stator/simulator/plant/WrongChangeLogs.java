@@ -1,14 +1,14 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message.PartitionAnswer;
-import dev.stator.core.wire.Message.PartitionCall;
-import dev.stator.core.wire.PartitionRequest.ReadChanges;
-import dev.stator.core.wire.PartitionResponse.ChangesRead;
-import dev.stator.core.wire.StreamBounds;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.items.PartitionRequest.ReadChanges;
+import dev.stator.protocol.items.PartitionResponse.ChangesRead;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message.PartitionAnswer;
+import dev.stator.protocol.messages.Message.PartitionCall;
+import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.replication.GroupId;
 import java.util.HashMap;
 import java.util.List;

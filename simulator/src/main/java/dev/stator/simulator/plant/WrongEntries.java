@@ -1,12 +1,12 @@
 package dev.stator.simulator.plant;
 
+import dev.stator.bootstrap.formation.DiskQuestion;
+import dev.stator.bootstrap.formation.DiskQuestion.Tell;
+import dev.stator.bootstrap.formation.Hello;
+import dev.stator.bootstrap.formation.Inquiry;
+import dev.stator.bootstrap.formation.JoinMessage;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-import dev.stator.storage.formation.DiskQuestion;
-import dev.stator.storage.formation.DiskQuestion.Tell;
-import dev.stator.storage.formation.Hello;
-import dev.stator.storage.formation.Inquiry;
-import dev.stator.storage.formation.JoinMessage;
 
 /** The mistakes in what a member tells a node that starts. */
 public final class WrongEntries {

@@ -1,9 +1,9 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreRange;
-import dev.stator.core.store.StoreWrite;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,11 +1,10 @@
 package dev.stator.simulator.protocol;
 
-import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.SnapshotMessage;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -15,6 +14,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.format.Dating;
-import dev.stator.core.operations.api.BackupResponse.Status;
-import dev.stator.core.wire.ArchiveListing;
-import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.core.wire.ArchivedMoments;
+import dev.stator.api.shapes.BackupResponse.Status;
 import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.model.admin.ArchiveCall.LossKind;
+import dev.stator.protocol.archive.ArchiveListing;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.format.Dating;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.Promises.Moment;

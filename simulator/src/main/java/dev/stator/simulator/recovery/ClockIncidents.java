@@ -1,12 +1,12 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.clock.ClockComparison;
-import dev.stator.core.format.Dating;
-import dev.stator.core.operations.admin.OperatorRequest;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.api.catalogue.Operation;
 import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ControlCall.AcceptLoss;
+import dev.stator.protocol.clock.ClockComparison;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.format.Dating;
+import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;

@@ -1,15 +1,15 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.ClusterRestore;
-import dev.stator.core.wire.ClusterRestore.Entry;
-import dev.stator.core.wire.ClusterRestore.Page;
-import dev.stator.core.wire.ClusterRestore.Query;
-import dev.stator.core.wire.ClusterRestore.State;
+import dev.stator.api.catalogue.Operation;
 import dev.stator.model.Item;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.archive.ClusterRestore;
+import dev.stator.protocol.archive.ClusterRestore.Entry;
+import dev.stator.protocol.archive.ClusterRestore.Page;
+import dev.stator.protocol.archive.ClusterRestore.Query;
+import dev.stator.protocol.archive.ClusterRestore.State;
+import dev.stator.router.operations.ApiRequest;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Words;
 import dev.stator.simulator.engine.RareEvent;

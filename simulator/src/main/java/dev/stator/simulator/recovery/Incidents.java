@@ -1,12 +1,13 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.admin.OperatorRequest;
-import dev.stator.core.operations.api.BackupResponse.Status;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.wire.ArchiveListing;
-import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.BackupResponse.Status;
+import dev.stator.archive.objects.ObjectStore;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.Loss;
+import dev.stator.protocol.archive.ArchiveListing;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
@@ -17,7 +18,6 @@ import dev.stator.simulator.cluster.SimulatedPlace.WrongAnswer;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.Promises.Moment;
 import dev.stator.simulator.recovery.Promises.Saved;
-import dev.stator.storage.archive.objects.ObjectStore;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.admin.ArchiveOperations;
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.Operation;
-import dev.stator.core.operations.context.ControlPlane;
-import dev.stator.core.operations.context.IamResource;
-import dev.stator.core.operations.context.OperationContext;
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminResponse;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.admin.ArchiveCall;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.admin.ArchiveOperations;
+import dev.stator.router.operations.context.ControlPlane;
+import dev.stator.router.operations.context.IamResource;
+import dev.stator.router.operations.context.OperationContext;
 
 /**
  * Sends the messages of an operator's call through a router, and answers with auto-admin's own

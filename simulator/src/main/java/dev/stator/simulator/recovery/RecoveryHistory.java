@@ -1,7 +1,8 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.StoreBatch;
+import dev.stator.archive.objects.ArchiveKey;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
@@ -16,8 +17,7 @@ import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.storage.archive.objects.ArchiveKey;
-import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
+import dev.stator.api.shapes.DescribeContinuousBackupsResponse.PointInTimeRecovery;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.SimulatedPlace;
 import dev.stator.simulator.recovery.Promises.Table;

@@ -1,17 +1,17 @@
 package dev.stator.simulator.recovery;
 
-import dev.stator.core.operations.api.ExpressionAttributes;
-import dev.stator.core.operations.api.ReturnConsumedCapacity;
-import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
-import dev.stator.core.operations.api.ReturnValue;
-import dev.stator.core.operations.api.WriteCondition;
-import dev.stator.core.operations.api.WriteReturns;
-import dev.stator.core.operations.items.DeleteItemRequest;
-import dev.stator.core.operations.items.PutItemRequest;
+import dev.stator.api.shapes.ExpressionAttributes;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.ReturnItemCollectionMetrics;
+import dev.stator.api.shapes.ReturnValue;
+import dev.stator.api.shapes.WriteCondition;
+import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
+import dev.stator.router.operations.items.DeleteItemRequest;
+import dev.stator.router.operations.items.PutItemRequest;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.recovery.Promises.Table;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.BatchWriteItemResponse;
-import dev.stator.core.operations.api.DeleteItemResponse;
-import dev.stator.core.operations.api.GetItemResponse;
-import dev.stator.core.operations.api.PutItemResponse;
-import dev.stator.core.operations.api.ReturnConsumedCapacity;
-import dev.stator.core.operations.api.ReturnValue;
-import dev.stator.core.operations.api.UpdateItemResponse;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.api.shapes.BatchWriteItemResponse;
+import dev.stator.api.shapes.DeleteItemResponse;
+import dev.stator.api.shapes.GetItemResponse;
+import dev.stator.api.shapes.PutItemResponse;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.ReturnValue;
+import dev.stator.api.shapes.UpdateItemResponse;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;

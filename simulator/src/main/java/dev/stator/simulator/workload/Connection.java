@@ -1,13 +1,13 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.admission.ThrottlingErrors;
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.items.GetItemRequest;
-import dev.stator.core.operations.queries.ScanRequest;
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.model.error.Messages;
+import dev.stator.router.admission.ThrottlingErrors;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.items.GetItemRequest;
+import dev.stator.router.operations.queries.ScanRequest;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.cluster.SimulatedNode;

@@ -1,13 +1,10 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.operations.api.IndexProjection;
-import dev.stator.core.operations.api.TableOptions;
-import dev.stator.core.operations.api.ThroughputSettings;
-import dev.stator.core.operations.api.VectorIndex;
-import dev.stator.core.operations.items.PutItemRequest;
-import dev.stator.core.operations.tables.UpdateTableRequest;
+import dev.stator.api.shapes.AttributeDefinition;
+import dev.stator.api.shapes.IndexProjection;
+import dev.stator.api.shapes.TableOptions;
+import dev.stator.api.shapes.ThroughputSettings;
+import dev.stator.api.shapes.VectorIndex;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
@@ -17,6 +14,9 @@ import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.items.PutItemRequest;
+import dev.stator.router.operations.tables.UpdateTableRequest;
 import dev.stator.simulator.check.Search;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.GetItemResponse;
-import dev.stator.core.operations.api.ReturnValue;
+import dev.stator.api.shapes.GetItemResponse;
+import dev.stator.api.shapes.ReturnValue;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemImage;

@@ -1,10 +1,7 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.RangeRead;
-import dev.stator.core.operations.api.ScanResponse;
-import dev.stator.core.operations.queries.ScanRequest;
-import dev.stator.core.operations.tables.UpdateTimeToLiveRequest;
+import dev.stator.api.shapes.RangeRead;
+import dev.stator.api.shapes.ScanResponse;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
@@ -12,6 +9,9 @@ import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.queries.ScanRequest;
+import dev.stator.router.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.simulator.check.ExpiryChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;

@@ -1,6 +1,6 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.GetItemResponse;
+import dev.stator.api.shapes.GetItemResponse;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;

@@ -1,10 +1,10 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.tables.DescribeTableRequest;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.router.operations.tables.DescribeTableRequest;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayDeque;

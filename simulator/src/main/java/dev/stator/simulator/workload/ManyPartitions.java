@@ -1,6 +1,6 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ReturnValue;
+import dev.stator.api.shapes.ReturnValue;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemImage;

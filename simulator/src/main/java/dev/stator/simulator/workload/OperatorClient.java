@@ -1,11 +1,11 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.wire.AdminRequest;
-import dev.stator.core.wire.AdminRequest.ForwardedWrite;
-import dev.stator.core.wire.AdminResponse;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.admin.NodeCall.ReplaceNode;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminRequest.ForwardedWrite;
+import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.List;

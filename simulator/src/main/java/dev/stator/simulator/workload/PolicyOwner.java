@@ -1,12 +1,12 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.PolicyDocument;
-import dev.stator.core.operations.tables.DeleteResourcePolicyRequest;
-import dev.stator.core.operations.tables.GetResourcePolicyRequest;
-import dev.stator.core.operations.tables.PutResourcePolicyRequest;
+import dev.stator.api.shapes.PolicyDocument;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.Principal;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.tables.DeleteResourcePolicyRequest;
+import dev.stator.router.operations.tables.GetResourcePolicyRequest;
+import dev.stator.router.operations.tables.PutResourcePolicyRequest;
 import dev.stator.simulator.check.PlainPolicy;
 import dev.stator.simulator.check.PolicyChecker;
 import dev.stator.simulator.check.Words;

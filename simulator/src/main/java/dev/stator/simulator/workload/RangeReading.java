@@ -1,9 +1,8 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.QueryResponse;
-import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.api.shapes.QueryResponse;
+import dev.stator.api.shapes.ScanResponse;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemForm;
@@ -11,6 +10,7 @@ import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
 import dev.stator.model.history.Sighting;
+import dev.stator.router.operations.ApiRequest;
 import dev.stator.simulator.check.AcknowledgedWriteChecker;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.engine.RareEvent;

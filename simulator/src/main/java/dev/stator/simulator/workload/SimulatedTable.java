@@ -1,10 +1,10 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.format.StoreKey;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.format.StoreKey;
 
 /** A table of the workload, whose key is {@code pk} or {@code pk} and {@code sk}. */
 public record SimulatedTable(TableDescriptor descriptor) {

@@ -1,10 +1,8 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.ReturnValue;
-import dev.stator.core.operations.api.ScanResponse;
-import dev.stator.core.operations.tables.DeleteTableRequest;
-import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.api.shapes.ReturnValue;
+import dev.stator.api.shapes.ScanResponse;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.Guard;
@@ -13,6 +11,8 @@ import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.TableStatus;
+import dev.stator.router.operations.tables.DeleteTableRequest;
+import dev.stator.router.operations.tables.DescribeTableRequest;
 import dev.stator.simulator.check.Words;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.HashSet;

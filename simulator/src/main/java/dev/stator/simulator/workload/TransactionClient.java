@@ -1,8 +1,8 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.api.GetItemResponse;
-import dev.stator.core.operations.api.ReturnValue;
-import dev.stator.core.operations.api.TransactGetItemsResponse;
+import dev.stator.api.shapes.GetItemResponse;
+import dev.stator.api.shapes.ReturnValue;
+import dev.stator.api.shapes.TransactGetItemsResponse;
 import dev.stator.model.Item;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.model.history.Guard;

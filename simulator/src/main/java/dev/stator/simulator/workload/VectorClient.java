@@ -1,15 +1,15 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.ReturnValue;
-import dev.stator.core.operations.api.ScanResponse;
-import dev.stator.core.operations.api.SearchVectorsResponse;
+import dev.stator.api.shapes.ReturnValue;
+import dev.stator.api.shapes.ScanResponse;
+import dev.stator.api.shapes.SearchVectorsResponse;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.SecondaryIndex;
+import dev.stator.router.operations.ApiRequest;
 import dev.stator.simulator.check.Search;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;

@@ -1,14 +1,14 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.core.operations.ApiRequest;
-import dev.stator.core.operations.api.GetItemResponse;
-import dev.stator.core.operations.tables.DescribeTableRequest;
+import dev.stator.api.shapes.GetItemResponse;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.Sighting;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.tables.DescribeTableRequest;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.LeaseReadChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;

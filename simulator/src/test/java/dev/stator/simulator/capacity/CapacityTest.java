@@ -2,8 +2,8 @@ package dev.stator.simulator.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.protocol.throttling.ThrottlingSetting;
 import dev.stator.simulator.capacity.CapacityTrial.Figure;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.AdminMessage.AdminAnswer;
-import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.Message;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
+import dev.stator.protocol.messages.Message;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

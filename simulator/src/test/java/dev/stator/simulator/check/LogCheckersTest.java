@@ -2,8 +2,6 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
@@ -11,6 +9,8 @@ import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.Sighting;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import java.util.OptionalLong;

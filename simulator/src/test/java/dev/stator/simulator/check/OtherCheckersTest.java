@@ -2,13 +2,13 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.RangeDelete;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.store.RangeDelete;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;

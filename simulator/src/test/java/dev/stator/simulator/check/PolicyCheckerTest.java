@@ -2,15 +2,15 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.AdminMessage.AdminAnswer;
-import dev.stator.core.wire.AdminMessage.AdminCall;
-import dev.stator.core.wire.AdminRequest.DescribeAccess;
-import dev.stator.core.wire.AdminResponse;
-import dev.stator.core.wire.Envelope;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.Principal;
+import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
+import dev.stator.protocol.messages.AdminMessage.AdminCall;
+import dev.stator.protocol.messages.Envelope;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.check.PlainPolicy.Rule;
 import dev.stator.simulator.check.PlainPolicy.User;

@@ -1,0 +1,34 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.stator</groupId>
+    <artifactId>stator</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>stator-reporter</artifactId>
+  <name>Stator reporter</name>
+  <description>An interceptor of the AWS SDK for Java v2 that tells Stator which success and latency an application sees.</description>
+
+  <properties>
+    <!-- That of its users, not of the program. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
+
+  <dependencies>
+    <!-- Brought by those who use it, with the version that they use. -->
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId><version>${awssdk.version}</version><scope>provided</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <configuration><skip>false</skip></configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

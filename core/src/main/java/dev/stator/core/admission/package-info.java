@@ -1,8 +1,0 @@
-/**
- * Admission control (ATC'22, section 4): the algorithms that decide which requests are let in. They
- * take the time as an argument and send nothing themselves.
- */
-@NullMarked
-package dev.stator.core.admission;
-
-import org.jspecify.annotations.NullMarked;

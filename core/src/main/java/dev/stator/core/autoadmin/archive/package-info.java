@@ -1,8 +1,0 @@
-/**
- * Directs the archive: claims its epoch, gives the spools their orders, and passes their reports to
- * the archivist. {@code ArchiveAdmin} is the entry point.
- */
-@NullMarked
-package dev.stator.core.autoadmin.archive;
-
-import org.jspecify.annotations.NullMarked;

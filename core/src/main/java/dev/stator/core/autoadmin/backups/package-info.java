@@ -1,5 +1,0 @@
-/** Creates, lists, deletes and restores backups, which are pinned moments of the archive. */
-@NullMarked
-package dev.stator.core.autoadmin.backups;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * What every feature of the control plane builds on: {@code AdminContext}, the port to the process,
- * the base of clients' changes, the errors and the journal. It knows no feature.
- */
-@NullMarked
-package dev.stator.core.autoadmin.context;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Restores the tables and backups of a cluster that is gone, from its archive. */
-@NullMarked
-package dev.stator.core.autoadmin.disaster;
-
-import org.jspecify.annotations.NullMarked;

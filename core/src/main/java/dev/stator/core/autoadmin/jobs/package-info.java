@@ -1,5 +1,0 @@
-/** Drives jobs: hands them to the worker, stores their checkpoints, and ends them. */
-@NullMarked
-package dev.stator.core.autoadmin.jobs;
-
-import org.jspecify.annotations.NullMarked;

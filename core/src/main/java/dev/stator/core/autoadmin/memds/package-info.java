@@ -1,8 +1,0 @@
-/**
- * Pushes the tables to every MemDS node. The pushes are also the heartbeats of the failure
- * detector. {@code MemDsFeed} is the entry point.
- */
-@NullMarked
-package dev.stator.core.autoadmin.memds;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Adds, drains, replaces and removes nodes, raises the feature level, and answers the other calls
- * of {@code stator admin}. {@code NodeAdmin} is the entry point.
- */
-@NullMarked
-package dev.stator.core.autoadmin.nodes;
-
-import org.jspecify.annotations.NullMarked;

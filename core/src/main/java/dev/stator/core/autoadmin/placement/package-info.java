@@ -1,8 +1,0 @@
-/**
- * Decides which nodes host each group. {@code Placement} chooses the members of a new group; {@code
- * Relocation} changes them when nodes fail, leave, fill up or run hot.
- */
-@NullMarked
-package dev.stator.core.autoadmin.placement;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Holds what auto-admin has heard from nodes: the leaders and sizes of groups, the usage of disks
- * and processors, and which nodes are away. None of it is stored.
- */
-@NullMarked
-package dev.stator.core.autoadmin.reports;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Selects the partitions to split, asks their leaders, and records the outcome. {@code
- * SplitCoordinator} is the entry point.
- */
-@NullMarked
-package dev.stator.core.autoadmin.splits;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Describes streams, keeps their tags and policies, rolls their shards over, and forgets them after
- * the retention period. {@code StreamAdmin} is the entry point.
- */
-@NullMarked
-package dev.stator.core.autoadmin.streams;
-
-import org.jspecify.annotations.NullMarked;

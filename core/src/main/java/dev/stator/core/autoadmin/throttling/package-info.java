@@ -1,5 +1,0 @@
-/** Stores and distributes the setting of throttling, and raises on-demand capacity after peaks. */
-@NullMarked
-package dev.stator.core.autoadmin.throttling;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The measure of availability: counts of requests with their latencies, the times in which a node
- * gave no answers, and how the histories of all nodes are merged into one report.
- */
-@NullMarked
-package dev.stator.core.availability;
-
-import org.jspecify.annotations.NullMarked;

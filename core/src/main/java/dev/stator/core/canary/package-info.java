@@ -1,8 +1,0 @@
-/**
- * Decides which node runs the canary of a zone, and when a node that fails its canaries withdraws.
- * The calls of the canaries are made elsewhere.
- */
-@NullMarked
-package dev.stator.core.canary;
-
-import org.jspecify.annotations.NullMarked;

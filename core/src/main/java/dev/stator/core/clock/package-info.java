@@ -1,5 +1,0 @@
-/** Which time a node uses, and when that time is uncertain. See docs/adr/clocks.md. */
-@NullMarked
-package dev.stator.core.clock;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Replicates global tables: sends this region's writes to the others, and verifies them. */
-@NullMarked
-package dev.stator.core.global;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What auto-admin, the worker of jobs and the request routers hand each other. */
-@NullMarked
-package dev.stator.core.jobs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * What all parts of a shard share: the time, the view of the other nodes, and the schedule of
- * ticks.
- */
-@NullMarked
-package dev.stator.core.node.context;
-
-import org.jspecify.annotations.NullMarked;

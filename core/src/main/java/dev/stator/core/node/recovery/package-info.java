@@ -1,5 +1,0 @@
-/** Rebuilds the logs of a shard's replicas from the WAL, before the shard starts. */
-@NullMarked
-package dev.stator.core.node.recovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Compares the replicas of each partition with each other, and heals the one that differs from two
- * others.
- */
-@NullMarked
-package dev.stator.core.node.scrub;
-
-import org.jspecify.annotations.NullMarked;

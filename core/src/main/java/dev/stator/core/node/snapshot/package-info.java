@@ -1,8 +1,0 @@
-/**
- * Copies rows between the members of a group: a whole replica as a snapshot, or damaged ranges as a
- * repair.
- */
-@NullMarked
-package dev.stator.core.node.snapshot;
-
-import org.jspecify.annotations.NullMarked;

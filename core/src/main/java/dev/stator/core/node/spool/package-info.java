@@ -1,5 +1,0 @@
-/** What a shard gives the spool besides entries: the marks of its leaders, and bases. */
-@NullMarked
-package dev.stator.core.node.spool;
-
-import org.jspecify.annotations.NullMarked;

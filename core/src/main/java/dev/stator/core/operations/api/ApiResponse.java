@@ -1,4 +1,0 @@
-package dev.stator.core.operations.api;
-
-/** The answer to an API request that succeeded, as it goes over the wire. */
-public interface ApiResponse {}

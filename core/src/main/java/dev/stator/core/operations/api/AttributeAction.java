@@ -1,8 +1,0 @@
-package dev.stator.core.operations.api;
-
-/** What the legacy AttributeUpdates does with an attribute. */
-public enum AttributeAction {
-    ADD,
-    PUT,
-    DELETE
-}

@@ -1,4 +1,0 @@
-package dev.stator.core.operations.api;
-
-/** A stream. */
-public record DescribeStreamResponse(StreamDescription streamDescription) implements ApiResponse {}

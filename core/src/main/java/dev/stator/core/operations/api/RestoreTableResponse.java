@@ -1,4 +1,0 @@
-package dev.stator.core.operations.api;
-
-/** The table that a restore has begun to fill. */
-public record RestoreTableResponse(TableDescription tableDescription) implements ApiResponse {}

@@ -1,8 +1,0 @@
-package dev.stator.core.operations.api;
-
-/** How much a response says of the capacity that was consumed. */
-public enum ReturnConsumedCapacity {
-    INDEXES,
-    TOTAL,
-    NONE
-}

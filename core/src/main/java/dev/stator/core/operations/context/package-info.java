@@ -1,5 +1,0 @@
-/** What an operation is given by the router that runs it, and what it asks. */
-@NullMarked
-package dev.stator.core.operations.context;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads and writes of single items, and batches of them. */
-@NullMarked
-package dev.stator.core.operations.items;
-
-import org.jspecify.annotations.NullMarked;

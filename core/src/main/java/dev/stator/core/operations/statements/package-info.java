@@ -1,5 +1,0 @@
-/** PartiQL statements, one by one, in batches and in transactions. */
-@NullMarked
-package dev.stator.core.operations.statements;
-
-import org.jspecify.annotations.NullMarked;

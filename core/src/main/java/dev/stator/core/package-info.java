@@ -1,4 +1,0 @@
-@NullMarked
-package dev.stator.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package dev.stator.core.routing;
-
-import dev.stator.core.wire.PartitionResponse;
-import dev.stator.replication.NodeId;
-
-/** Waits for the answer of a storage node. */
-interface ReplicaCaller extends Attempts.Owner {
-    void answered(NodeId from, PartitionResponse response);
-}

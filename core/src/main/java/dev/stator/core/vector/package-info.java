@@ -1,5 +1,0 @@
-/** The exact search of a partition of a vector index; see docs/adr/indexes.md. */
-@NullMarked
-package dev.stator.core.vector;
-
-import org.jspecify.annotations.NullMarked;

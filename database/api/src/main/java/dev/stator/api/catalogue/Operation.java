@@ -1,0 +1,347 @@
+package dev.stator.api.catalogue;
+
+import static dev.stator.api.catalogue.Audience.CLIENTS;
+import static dev.stator.api.catalogue.Audience.KMS_CLIENTS;
+import static dev.stator.api.catalogue.Audience.LAMBDA_CLIENTS;
+import static dev.stator.api.catalogue.Audience.OPERATORS;
+import static dev.stator.api.catalogue.Audience.PEERS;
+import static dev.stator.api.catalogue.Audience.STREAM_CLIENTS;
+import static dev.stator.api.catalogue.Audience.STS_CLIENTS;
+import static dev.stator.api.catalogue.IamAction.OF_MEMBERS;
+import static dev.stator.api.catalogue.IamAction.dynamodb;
+import static dev.stator.api.catalogue.IamAction.kms;
+import static dev.stator.api.catalogue.IamAction.lambda;
+import static dev.stator.api.catalogue.IamAction.stator;
+import static dev.stator.api.catalogue.IamAction.sts;
+import static dev.stator.api.catalogue.Metering.BATCH;
+import static dev.stator.api.catalogue.Metering.ITEMS;
+import static dev.stator.api.catalogue.Metering.NONE;
+import static dev.stator.api.catalogue.Metering.RECORDS;
+import static dev.stator.model.error.ThrottlingReason.Access.READ;
+import static dev.stator.model.error.ThrottlingReason.Access.WRITE;
+
+import dev.stator.model.error.ThrottlingReason.Access;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The catalogue of all that a client or an operator may ask for. A row states the name, the
+ * audience, the IAM action, whether the operation reads or writes, and how it is metered. The
+ * actions of DynamoDB are those of the Service Authorization Reference.
+ */
+public enum Operation {
+    PUT_ITEM("PutItem", CLIENTS, dynamodb("PutItem"), WRITE, ITEMS),
+    GET_ITEM("GetItem", CLIENTS, dynamodb("GetItem"), READ, ITEMS),
+    UPDATE_ITEM("UpdateItem", CLIENTS, dynamodb("UpdateItem"), WRITE, ITEMS),
+    DELETE_ITEM("DeleteItem", CLIENTS, dynamodb("DeleteItem"), WRITE, ITEMS),
+    QUERY("Query", CLIENTS, dynamodb("Query"), READ, ITEMS),
+    SCAN("Scan", CLIENTS, dynamodb("Scan"), READ, ITEMS),
+    BATCH_GET_ITEM("BatchGetItem", CLIENTS, dynamodb("BatchGetItem"), READ, BATCH),
+    BATCH_WRITE_ITEM("BatchWriteItem", CLIENTS, dynamodb("BatchWriteItem"), WRITE, BATCH),
+    TRANSACT_GET_ITEMS("TransactGetItems", CLIENTS, OF_MEMBERS, READ, ITEMS),
+    TRANSACT_WRITE_ITEMS("TransactWriteItems", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
+    EXECUTE_STATEMENT("ExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
+    BATCH_EXECUTE_STATEMENT("BatchExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, BATCH),
+    EXECUTE_TRANSACTION("ExecuteTransaction", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
+
+    CREATE_TABLE("CreateTable", CLIENTS, dynamodb("CreateTable"), WRITE, NONE),
+    DESCRIBE_TABLE("DescribeTable", CLIENTS, dynamodb("DescribeTable"), READ, NONE),
+    LIST_TABLES("ListTables", CLIENTS, dynamodb("ListTables"), READ, NONE),
+    DELETE_TABLE("DeleteTable", CLIENTS, dynamodb("DeleteTable"), WRITE, NONE),
+    UPDATE_TABLE("UpdateTable", CLIENTS, dynamodb("UpdateTable"), WRITE, NONE),
+    DESCRIBE_LIMITS("DescribeLimits", CLIENTS, dynamodb("DescribeLimits"), READ, NONE),
+    DESCRIBE_ENDPOINTS("DescribeEndpoints", CLIENTS, dynamodb("DescribeEndpoints"), READ, NONE),
+    DESCRIBE_TIME_TO_LIVE(
+            "DescribeTimeToLive", CLIENTS, dynamodb("DescribeTimeToLive"), READ, NONE),
+    LIST_TAGS_OF_RESOURCE(
+            "ListTagsOfResource", CLIENTS, dynamodb("ListTagsOfResource"), READ, NONE),
+    TAG_RESOURCE("TagResource", CLIENTS, dynamodb("TagResource"), WRITE, NONE),
+    UNTAG_RESOURCE("UntagResource", CLIENTS, dynamodb("UntagResource"), WRITE, NONE),
+    PUT_RESOURCE_POLICY("PutResourcePolicy", CLIENTS, dynamodb("PutResourcePolicy"), WRITE, NONE),
+    GET_RESOURCE_POLICY("GetResourcePolicy", CLIENTS, dynamodb("GetResourcePolicy"), READ, NONE),
+    DELETE_RESOURCE_POLICY(
+            "DeleteResourcePolicy", CLIENTS, dynamodb("DeleteResourcePolicy"), WRITE, NONE),
+    UPDATE_TIME_TO_LIVE("UpdateTimeToLive", CLIENTS, dynamodb("UpdateTimeToLive"), WRITE, NONE),
+    DESCRIBE_CONTRIBUTOR_INSIGHTS(
+            "DescribeContributorInsights",
+            CLIENTS,
+            dynamodb("DescribeContributorInsights"),
+            READ,
+            NONE),
+    LIST_CONTRIBUTOR_INSIGHTS(
+            "ListContributorInsights", CLIENTS, dynamodb("ListContributorInsights"), READ, NONE),
+    UPDATE_CONTRIBUTOR_INSIGHTS(
+            "UpdateContributorInsights",
+            CLIENTS,
+            dynamodb("UpdateContributorInsights"),
+            WRITE,
+            NONE),
+
+    LIST_STREAMS("ListStreams", STREAM_CLIENTS, dynamodb("ListStreams"), READ, NONE),
+    DESCRIBE_STREAM("DescribeStream", STREAM_CLIENTS, dynamodb("DescribeStream"), READ, NONE),
+    GET_SHARD_ITERATOR(
+            "GetShardIterator", STREAM_CLIENTS, dynamodb("GetShardIterator"), READ, NONE),
+    GET_RECORDS("GetRecords", STREAM_CLIENTS, dynamodb("GetRecords"), READ, RECORDS),
+
+    DESCRIBE_CONTINUOUS_BACKUPS(
+            "DescribeContinuousBackups",
+            CLIENTS,
+            dynamodb("DescribeContinuousBackups"),
+            READ,
+            NONE),
+    UPDATE_CONTINUOUS_BACKUPS(
+            "UpdateContinuousBackups", CLIENTS, dynamodb("UpdateContinuousBackups"), WRITE, NONE),
+    RESTORE_TABLE_TO_POINT_IN_TIME(
+            "RestoreTableToPointInTime",
+            CLIENTS,
+            dynamodb("RestoreTableToPointInTime"),
+            WRITE,
+            NONE),
+    CREATE_BACKUP("CreateBackup", CLIENTS, dynamodb("CreateBackup"), WRITE, NONE),
+    DESCRIBE_BACKUP("DescribeBackup", CLIENTS, dynamodb("DescribeBackup"), READ, NONE),
+    DELETE_BACKUP("DeleteBackup", CLIENTS, dynamodb("DeleteBackup"), WRITE, NONE),
+    LIST_BACKUPS("ListBackups", CLIENTS, dynamodb("ListBackups"), READ, NONE),
+    RESTORE_TABLE_FROM_BACKUP(
+            "RestoreTableFromBackup", CLIENTS, dynamodb("RestoreTableFromBackup"), WRITE, NONE),
+    EXPORT_TABLE_TO_POINT_IN_TIME(
+            "ExportTableToPointInTime", CLIENTS, dynamodb("ExportTableToPointInTime"), WRITE, NONE),
+    DESCRIBE_EXPORT("DescribeExport", CLIENTS, dynamodb("DescribeExport"), READ, NONE),
+    LIST_EXPORTS("ListExports", CLIENTS, dynamodb("ListExports"), READ, NONE),
+    IMPORT_TABLE("ImportTable", CLIENTS, dynamodb("ImportTable"), WRITE, NONE),
+    DESCRIBE_IMPORT("DescribeImport", CLIENTS, dynamodb("DescribeImport"), READ, NONE),
+    LIST_IMPORTS("ListImports", CLIENTS, dynamodb("ListImports"), READ, NONE),
+
+    CREATE_GLOBAL_TABLE("CreateGlobalTable", CLIENTS, dynamodb("CreateGlobalTable"), WRITE, NONE),
+    DESCRIBE_GLOBAL_TABLE(
+            "DescribeGlobalTable", CLIENTS, dynamodb("DescribeGlobalTable"), READ, NONE),
+    LIST_GLOBAL_TABLES("ListGlobalTables", CLIENTS, dynamodb("ListGlobalTables"), READ, NONE),
+    UPDATE_GLOBAL_TABLE("UpdateGlobalTable", CLIENTS, dynamodb("UpdateGlobalTable"), WRITE, NONE),
+    DESCRIBE_GLOBAL_TABLE_SETTINGS(
+            "DescribeGlobalTableSettings",
+            CLIENTS,
+            dynamodb("DescribeGlobalTableSettings"),
+            READ,
+            NONE),
+    UPDATE_GLOBAL_TABLE_SETTINGS(
+            "UpdateGlobalTableSettings",
+            CLIENTS,
+            dynamodb("UpdateGlobalTableSettings"),
+            WRITE,
+            NONE),
+    DESCRIBE_TABLE_REPLICA_AUTO_SCALING(
+            "DescribeTableReplicaAutoScaling",
+            CLIENTS,
+            dynamodb("DescribeTableReplicaAutoScaling"),
+            READ,
+            NONE),
+    UPDATE_TABLE_REPLICA_AUTO_SCALING(
+            "UpdateTableReplicaAutoScaling",
+            CLIENTS,
+            dynamodb("UpdateTableReplicaAutoScaling"),
+            WRITE,
+            NONE),
+    ENABLE_KINESIS_STREAMING_DESTINATION(
+            "EnableKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("EnableKinesisStreamingDestination"),
+            WRITE,
+            NONE),
+    DISABLE_KINESIS_STREAMING_DESTINATION(
+            "DisableKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("DisableKinesisStreamingDestination"),
+            WRITE,
+            NONE),
+    DESCRIBE_KINESIS_STREAMING_DESTINATION(
+            "DescribeKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("DescribeKinesisStreamingDestination"),
+            READ,
+            NONE),
+    UPDATE_KINESIS_STREAMING_DESTINATION(
+            "UpdateKinesisStreamingDestination",
+            CLIENTS,
+            dynamodb("UpdateKinesisStreamingDestination"),
+            WRITE,
+            NONE),
+    SEARCH_VECTORS("SearchVectors", CLIENTS, dynamodb("SearchVectors"), READ, ITEMS),
+    START_BULK_PUT_ITEMS("StartBulkPutItems", CLIENTS, dynamodb("BulkPutItems"), WRITE, NONE),
+    DESCRIBE_BULK_OPERATION(
+            "DescribeBulkOperation", CLIENTS, dynamodb("DescribeBulkOperation"), READ, NONE),
+    LIST_BULK_OPERATIONS("ListBulkOperations", CLIENTS, dynamodb("ListBulkOperations"), READ, NONE),
+    CANCEL_BULK_OPERATION(
+            "CancelBulkOperation", CLIENTS, dynamodb("CancelBulkOperation"), WRITE, NONE),
+
+    CREATE_EVENT_SOURCE_MAPPING(
+            "CreateEventSourceMapping",
+            LAMBDA_CLIENTS,
+            lambda("CreateEventSourceMapping"),
+            WRITE,
+            NONE),
+    GET_EVENT_SOURCE_MAPPING(
+            "GetEventSourceMapping", LAMBDA_CLIENTS, lambda("GetEventSourceMapping"), READ, NONE),
+    LIST_EVENT_SOURCE_MAPPINGS(
+            "ListEventSourceMappings",
+            LAMBDA_CLIENTS,
+            lambda("ListEventSourceMappings"),
+            READ,
+            NONE),
+    UPDATE_EVENT_SOURCE_MAPPING(
+            "UpdateEventSourceMapping",
+            LAMBDA_CLIENTS,
+            lambda("UpdateEventSourceMapping"),
+            WRITE,
+            NONE),
+    DELETE_EVENT_SOURCE_MAPPING(
+            "DeleteEventSourceMapping",
+            LAMBDA_CLIENTS,
+            lambda("DeleteEventSourceMapping"),
+            WRITE,
+            NONE),
+    // The prefix keeps these apart from DynamoDB's in metrics.
+    LAMBDA_LIST_TAGS("LambdaListTags", LAMBDA_CLIENTS, lambda("ListTags"), READ, NONE),
+    LAMBDA_TAG_RESOURCE("LambdaTagResource", LAMBDA_CLIENTS, lambda("TagResource"), WRITE, NONE),
+    LAMBDA_UNTAG_RESOURCE(
+            "LambdaUntagResource", LAMBDA_CLIENTS, lambda("UntagResource"), WRITE, NONE),
+
+    ASSUME_ROLE("AssumeRole", STS_CLIENTS, sts("AssumeRole"), READ, NONE),
+    ASSUME_ROLE_WITH_WEB_IDENTITY(
+            "AssumeRoleWithWebIdentity", STS_CLIENTS, sts("AssumeRoleWithWebIdentity"), READ, NONE),
+    GET_CALLER_IDENTITY("GetCallerIdentity", STS_CLIENTS, sts("GetCallerIdentity"), READ, NONE),
+
+    DESCRIBE_KEY("DescribeKey", KMS_CLIENTS, kms("DescribeKey"), READ, NONE),
+
+    DESCRIBE_REPLICA("DescribeReplica", PEERS, stator("DescribeReplica"), READ, NONE),
+    CONTROL_REPLICA("ControlReplica", PEERS, stator("ControlReplica"), WRITE, NONE),
+    APPLY_WRITES("ApplyWrites", PEERS, stator("ApplyWrites"), WRITE, NONE),
+    LIST_VERSIONS("ListVersions", PEERS, stator("ListVersions"), READ, NONE),
+    READ_ITEMS("ReadItems", PEERS, stator("ReadItems"), READ, NONE),
+    FIND_SHARD_END("FindShardEnd", PEERS, stator("FindShardEnd"), READ, NONE),
+    PURGE_TOMBSTONES("PurgeTombstones", PEERS, stator("PurgeTombstones"), WRITE, NONE),
+
+    LIST_NODES("ListNodes", OPERATORS, stator("ListNodes"), READ, NONE),
+    LIST_GROUPS("ListGroups", OPERATORS, stator("ListGroups"), READ, NONE),
+    LIST_PARTITIONS("ListPartitions", OPERATORS, stator("ListPartitions"), READ, NONE),
+    DESCRIBE_HEAT("DescribeHeat", OPERATORS, stator("DescribeHeat"), READ, NONE),
+    LIST_SCRUBS("ListScrubs", OPERATORS, stator("ListScrubs"), READ, NONE),
+    LIST_REPLICATION("ListReplication", OPERATORS, stator("ListReplication"), READ, NONE),
+    VERIFY_REPLICATION("VerifyReplication", OPERATORS, stator("VerifyReplication"), WRITE, NONE),
+    LIST_EVENTS("ListEvents", OPERATORS, stator("ListEvents"), READ, NONE),
+    LIST_REMARKS("ListRemarks", OPERATORS, stator("ListRemarks"), READ, NONE),
+    DESCRIBE_AVAILABILITY(
+            "DescribeAvailability", OPERATORS, stator("DescribeAvailability"), READ, NONE),
+    DESCRIBE_DIAGNOSTICS(
+            "DescribeDiagnostics", OPERATORS, stator("DescribeDiagnostics"), READ, NONE),
+    LIST_ALARMS("ListAlarms", OPERATORS, stator("ListAlarms"), READ, NONE),
+    DESCRIBE_NODE_METRICS(
+            "DescribeNodeMetrics", OPERATORS, stator("DescribeNodeMetrics"), READ, NONE),
+    DESCRIBE_TABLE_METRICS(
+            "DescribeTableMetrics", OPERATORS, stator("DescribeTableMetrics"), READ, NONE),
+    CONFIGURE_THROTTLING(
+            "ConfigureThrottling", OPERATORS, stator("ConfigureThrottling"), WRITE, NONE),
+    DESCRIBE_CAPACITY("DescribeCapacity", OPERATORS, stator("DescribeCapacity"), READ, NONE),
+    DESCRIBE_ARCHIVE("DescribeArchive", OPERATORS, stator("DescribeArchive"), READ, NONE),
+    CHECK_ARCHIVE("CheckArchive", OPERATORS, stator("CheckArchive"), READ, NONE),
+    LIST_LOSSES("ListLosses", OPERATORS, stator("ListLosses"), READ, NONE),
+
+    ACCEPT_LOSS("AcceptLoss", OPERATORS, stator("AcceptLoss"), WRITE, NONE),
+    DRAIN_NODE("DrainNode", OPERATORS, stator("DrainNode"), WRITE, NONE),
+    REMOVE_NODE("RemoveNode", OPERATORS, stator("RemoveNode"), WRITE, NONE),
+    REPLACE_NODE("ReplaceNode", OPERATORS, stator("ReplaceNode"), WRITE, NONE),
+    REMOVE_REGION("RemoveRegion", OPERATORS, stator("RemoveRegion"), WRITE, NONE),
+    ACCEPT_REMOVAL("AcceptRemoval", OPERATORS, stator("AcceptRemoval"), WRITE, NONE),
+    RECONCILE_REGION("ReconcileRegion", OPERATORS, stator("ReconcileRegion"), WRITE, NONE),
+    RESTORE_CLUSTER("RestoreCluster", OPERATORS, stator("RestoreCluster"), WRITE, NONE),
+    EXPLAIN_ACCESS("ExplainAccess", OPERATORS, stator("ExplainAccess"), READ, NONE),
+    PAUSE_REPLICATION("PauseReplication", OPERATORS, stator("PauseReplication"), WRITE, NONE),
+    LIST_JOBS("ListJobs", OPERATORS, stator("ListJobs"), READ, NONE),
+    CANCEL_JOB("CancelJob", OPERATORS, stator("CancelJob"), WRITE, NONE),
+    RESTORE_ARCHIVED_TABLE(
+            "RestoreArchivedTable", OPERATORS, stator("RestoreArchivedTable"), WRITE, NONE);
+
+    private static final Map<String, Operation> BY_TARGET = new HashMap<>();
+
+    static {
+        for (Operation operation : values()) {
+            if (!operation.isOfLambda() && !operation.isOfPeers() && !operation.isOfSts()) {
+                BY_TARGET.put(operation.target(), operation);
+            }
+        }
+    }
+
+    private final String wireName;
+    private final Audience audience;
+
+    @SuppressWarnings("ImmutableEnumChecker") // A record of one string.
+    private final IamAction action;
+
+    private final Access access;
+    private final Metering metering;
+
+    Operation(
+            String wireName,
+            Audience audience,
+            IamAction action,
+            Access access,
+            Metering metering) {
+        this.wireName = wireName;
+        this.audience = audience;
+        this.action = action;
+        this.access = access;
+        this.metering = metering;
+    }
+
+    /** The operation that the value of X-Amz-Target names; empty if there is none. */
+    public static Optional<Operation> forTarget(@Nullable String target) {
+        return target == null ? Optional.empty() : Optional.ofNullable(BY_TARGET.get(target));
+    }
+
+    /** Whether the value of X-Amz-Target names a call of KMS, even one that is not listed here. */
+    public static boolean isTargetOfKms(@Nullable String target) {
+        return target != null && target.startsWith(KMS_CLIENTS.targetPrefix());
+    }
+
+    /** The name in the API reference. */
+    public String wireName() {
+        return wireName;
+    }
+
+    /** The value of the X-Amz-Target header that names the operation. */
+    public String target() {
+        return audience.targetPrefix() + wireName;
+    }
+
+    public boolean isForOperators() {
+        return audience == OPERATORS;
+    }
+
+    /** Whether it is of Lambda's API, and so has a route in place of a target. */
+    public boolean isOfLambda() {
+        return audience == LAMBDA_CLIENTS;
+    }
+
+    /** Whether it is of the replication between regions, and so has no JSON and no client. */
+    public boolean isOfPeers() {
+        return audience == PEERS;
+    }
+
+    /** Whether it is of STS's API, and so has no JSON and reaches no router. */
+    public boolean isOfSts() {
+        return audience == STS_CLIENTS;
+    }
+
+    public IamAction action() {
+        return action;
+    }
+
+    /** Whether no request of it changes anything. The operations of PartiQL may write. */
+    public boolean isReadOnly() {
+        return access == READ;
+    }
+
+    public Metering metering() {
+        return metering;
+    }
+}

@@ -1,0 +1,340 @@
+package dev.stator.api.rules;
+
+import static dev.stator.api.rules.SharedTables.globalOf;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
+import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.GlobalTable.Replica;
+import dev.stator.model.table.GlobalTable.Status;
+import dev.stator.model.table.ReplicaOverrides;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.globaltables.ReplicaChange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a {@link ReplicaChange} makes of a table. Three rules keep a region with an old state from
+ * harming another:
+ *
+ * <ul>
+ *   <li>Only the first replica adds replicas and changes shared settings. The others follow a
+ *       higher generation, never a lower one.
+ *   <li>Any replica removes replicas, and a removed id never returns. So removals commute.
+ *   <li>A replica's status changes only in its own region. No descriptor makes it delete its table.
+ * </ul>
+ *
+ * <p>Capacity is the exception: any replica may change it, and all take the latest change.
+ */
+public final class ReplicaChanges {
+    private ReplicaChanges() {}
+
+    /**
+     * @param replicaId that of the table; empty if it is regional
+     * @param level the feature level in force
+     * @throws ApiException if the table cannot be changed so
+     */
+    public static TableDescriptor apply(
+            TableDescriptor table,
+            String replicaId,
+            ReplicaChange change,
+            long nowMillis,
+            int level) {
+        boolean mayBeRegional =
+                change instanceof ReplicaChange.Decide
+                        || change instanceof ReplicaChange.FollowRemoval
+                        || change instanceof ReplicaChange.Release
+                        || change instanceof ReplicaChange.AcceptRemoval;
+        if (change instanceof ReplicaChange.Decide && !idOf(table).equals(replicaId)) {
+            throw ReplicaRules.changing(table);
+        }
+        if (table.isRestoring()
+                || !idOf(table).equals(replicaId)
+                || (table.settings().global() == null && !mayBeRegional)) {
+            throw new ApiException(
+                    new ApiError.ResourceNotFound(
+                            Messages.RESOURCE_NOT_FOUND
+                                    + ": Table: "
+                                    + table.name()
+                                    + " not found"));
+        }
+        return SharedTables.atLevel(changed(table, change, nowMillis, level), level);
+    }
+
+    private static TableDescriptor changed(
+            TableDescriptor table, ReplicaChange change, long nowMillis, int level) {
+        return switch (change) {
+            case ReplicaChange.Decide decide -> ReplicaDecisions.decided(table, decide, nowMillis);
+            case ReplicaChange.Delete _ -> leaving(table, Status.DELETING);
+            case ReplicaChange.Disassociate _ -> leaving(table, Status.DISASSOCIATING);
+            case ReplicaChange.Mark(String id, Status status) ->
+                    marked(table, id, status, nowMillis);
+            case ReplicaChange.Remove(String id) -> removed(table, id);
+            case ReplicaChange.Learn(var peer) ->
+                    learned(
+                            table,
+                            SharedTables.atLevel(SharedTables.checked(peer), level),
+                            nowMillis);
+            case ReplicaChange.Follow(var peer) ->
+                    followed(
+                            table,
+                            SharedTables.atLevel(SharedTables.checked(peer), level),
+                            nowMillis);
+            case ReplicaChange.Round(long round) ->
+                    with(
+                            table,
+                            globalOf(table).withRound(Math.max(round, globalOf(table).round())));
+            case ReplicaChange.Intend intend -> intending(table, intend);
+            case ReplicaChange.DeleteFor delete -> deletedFor(table, delete);
+            case ReplicaChange.Note(String id, long reached, GlobalTable.Fault fault) ->
+                    with(
+                            table,
+                            globalOf(table)
+                                    .withEach(it ->
+                                            it.id().equals(id)
+                                                    ? it.withReachedGeneration(reached)
+                                                            .withFault(fault)
+                                                    : it));
+            case ReplicaChange.ChangeAlone(var capacity) ->
+                    ReplicaDecisions.changedAlone(table, capacity, nowMillis);
+            case ReplicaChange.RemoveLost lost -> Removals.ofLost(table, lost, nowMillis);
+            case ReplicaChange.FollowRemoval removal ->
+                    Removals.followed(table, removal, nowMillis);
+            case ReplicaChange.Release(String id) -> Removals.released(table, id);
+            case ReplicaChange.AcceptRemoval(boolean opens) ->
+                    Removals.accepted(table, opens, nowMillis);
+        };
+    }
+
+    /** Returns the id of the table's own replica; empty if it is regional. */
+    public static String idOf(TableDescriptor table) {
+        GlobalTable global = table.settings().global();
+        return global == null ? "" : global.own().id();
+    }
+
+    public static TableDescriptor with(TableDescriptor table, GlobalTable global) {
+        return table.withSettings(table.settings().withGlobal(global));
+    }
+
+    private static TableDescriptor intending(TableDescriptor table, ReplicaChange.Intend intend) {
+        GlobalTable global = globalOf(table);
+        boolean isLeaving = global.own().status().isLeaving();
+        if (isLeaving != intend.digest().equals(GlobalTable.Intent.LEAVING)) {
+            throw ReplicaRules.changing(table);
+        }
+        long number =
+                isLeaving
+                        ? intentNumberOf(global)
+                        : Math.max(intend.number(), intentNumberOf(global) + 1);
+        return with(table, global.withIntent(new GlobalTable.Intent(number, intend.digest())));
+    }
+
+    public static long intentNumberOf(GlobalTable global) {
+        return Objects.requireNonNullElse(global.intent(), GlobalTable.Intent.NONE).number();
+    }
+
+    /** Of the replicas that delete each other, the one with the highest intent stays. */
+    private static TableDescriptor deletedFor(
+            TableDescriptor table, ReplicaChange.DeleteFor delete) {
+        GlobalTable global = globalOf(table);
+        int order = Long.compare(delete.intentNumber(), intentNumberOf(global));
+        if (order < 0 || (order == 0 && delete.region().compareTo(global.region()) < 0)) {
+            throw ReplicaRules.changing(table);
+        }
+        return leaving(table, Status.DELETING);
+    }
+
+    /** The table is UPDATING until all routers know the status. */
+    private static TableDescriptor leaving(TableDescriptor table, Status status) {
+        GlobalTable global = globalOf(table);
+        if (status == Status.DISASSOCIATING) {
+            if (global.disassociationProtection()) {
+                throw Refusal.invalid(
+                        "The replica is protected against disassociation. Set DisassociationProtectionEnabled to false first");
+            }
+            ReplicaDecisions.checkQuiet(table);
+        }
+        if (global.own().status() != Status.ACTIVE || global.hasReplicaThatIs(Status.CREATING)) {
+            throw ReplicaRules.changing(table);
+        }
+        return withStatus(table, idOf(table), status).withStatus(TableStatus.UPDATING);
+    }
+
+    private static TableDescriptor marked(
+            TableDescriptor table, String id, Status status, long nowMillis) {
+        if (!id.equals(idOf(table))) {
+            return status == Status.CREATING ? table : withStatus(table, id, status);
+        }
+        boolean opens =
+                status == Status.ACTIVE
+                        && table.isBeingFilled()
+                        && table.status() == TableStatus.ACTIVE;
+        if (!opens) {
+            return table;
+        }
+        TableSettings seeded =
+                table.settings().withFormer(table.settings().former().withSeededMillis(nowMillis));
+        return withStatus(table.withSettings(seeded), id, status).withStatus(TableStatus.UPDATING);
+    }
+
+    static TableDescriptor withStatus(TableDescriptor table, String id, Status status) {
+        return with(
+                table,
+                globalOf(table)
+                        .withEach(replica ->
+                                replica.id().equals(id) ? replica.withStatus(status) : replica));
+    }
+
+    static TableDescriptor removed(TableDescriptor table, String id) {
+        GlobalTable global = table.settings().global();
+        if (global == null || global.replicaWith(id).isEmpty()) {
+            return table;
+        }
+        if (id.equals(idOf(table))) {
+            TableSettings regional = remembering(table, id).withGlobal(null);
+            return table.withSettings(
+                            regional.withFormer(
+                                    regional.former().withIsIncomplete(table.isNewReplica())))
+                    .withStatus(
+                            global.own().status() == Status.DELETING
+                                    ? TableStatus.DELETING
+                                    : table.status());
+        }
+        TableDescriptor rest = without(table, id);
+        return globalOf(rest).peers().isEmpty() ? removed(rest, idOf(rest)) : rest;
+    }
+
+    private static TableSettings remembering(TableDescriptor table, String id) {
+        return table.settings()
+                .withFormer(table.settings().former().with(id, globalOf(table).round()));
+    }
+
+    private static TableDescriptor without(TableDescriptor table, String id) {
+        GlobalTable global = globalOf(table);
+        List<Replica> rest =
+                global.replicas().stream().filter(replica -> !replica.id().equals(id)).toList();
+        return table.withSettings(remembering(table, id).withGlobal(global.withReplicas(rest)));
+    }
+
+    private static boolean isPeer(TableDescriptor table, TableDescriptor peer) {
+        GlobalTable global = table.settings().global();
+        return global != null
+                && !idOf(peer).equals(idOf(table))
+                && global.replicaWith(idOf(peer)).isPresent();
+    }
+
+    private static TableDescriptor learned(
+            TableDescriptor table, TableDescriptor peer, long nowMillis) {
+        if (!isPeer(table, peer)) {
+            return table;
+        }
+        TableDescriptor learned = table;
+        for (Replica known : globalOf(table).peers()) {
+            if (!known.id().equals(idOf(peer))
+                    && peer.settings().former().ids().contains(known.id())) {
+                learned = without(Removals.learned(learned, known, peer, nowMillis), known.id());
+            }
+        }
+        if (globalOf(peer).generation() >= globalOf(table).generation()) {
+            for (Replica told : globalOf(peer).peers()) {
+                learned = added(learned, told);
+            }
+        }
+        return learned;
+    }
+
+    private static TableDescriptor added(TableDescriptor table, Replica replica) {
+        GlobalTable global = globalOf(table);
+        if (global.replicaIn(replica.region()).isPresent()
+                || global.replicaWith(replica.id()).isPresent()
+                || table.settings().former().ids().contains(replica.id())
+                || global.replicas().size() >= GlobalTable.REPLICAS_MAX) {
+            return table;
+        }
+        List<Replica> replicas = new ArrayList<>(global.replicas());
+        replicas.add(replica.withOverrides(ReplicaOverrides.NONE));
+        return with(table, global.withReplicas(replicas));
+    }
+
+    /** The table gets the peer's generation with the last step. The round is never copied. */
+    private static TableDescriptor followed(
+            TableDescriptor before, TableDescriptor peer, long nowMillis) {
+        TableDescriptor table = learned(before, peer, nowMillis);
+        GlobalTable own = globalOf(table);
+        GlobalTable theirs = globalOf(peer);
+        boolean isFirst = own.replicas().getFirst().id().equals(idOf(peer));
+        boolean leads =
+                theirs.generation() > own.generation()
+                        || (theirs.generation() == own.generation() && isFirst);
+        if ((!leads && theirs.capacityMillis() <= own.capacityMillis())
+                || !isPeer(table, peer)
+                || own.own().status() == Status.DELETING
+                || table.status() == TableStatus.CREATING) {
+            return table;
+        }
+        if (!leads
+                && !table.schema().vectorIndexes().isEmpty()
+                && peer.settings().billing().mode() == BillingMode.PROVISIONED) {
+            // A vector index needs on-demand capacity, so that becomes the latest change.
+            return with(table, own.withCapacityMillis(theirs.capacityMillis() + 1));
+        }
+        // A region below the feature level of failback does not date its decisions.
+        boolean isUndated = theirs.intent() == null && theirs.generation() > own.generation();
+        SharedSettings.Source source =
+                new SharedSettings.Source(
+                        leads ? peer : table,
+                        theirs.capacityMillis() >= own.capacityMillis() || isUndated
+                                ? peer
+                                : table);
+        GlobalTable leader = globalOf(source.settings());
+        GlobalTable ofCapacity = globalOf(source.capacity());
+        TableDescriptor next =
+                SharedSettings.next(
+                        with(table, arrangedAs(own, leader, ofCapacity)), source, nowMillis);
+        return SharedSettings.isFollowed(next, source, nowMillis)
+                ? with(
+                        next,
+                        globalOf(next)
+                                .withGeneration(leader.generation())
+                                .withCapacityMillis(
+                                        Math.max(own.capacityMillis(), theirs.capacityMillis())))
+                : next;
+    }
+
+    /** Returns the replicas with the order and the overrides that a peer knows. */
+    private static GlobalTable arrangedAs(
+            GlobalTable own, GlobalTable theirs, GlobalTable ofCapacity) {
+        List<String> order = theirs.replicas().stream().map(Replica::id).toList();
+        List<Replica> replicas = new ArrayList<>(own.replicas());
+        replicas.sort(
+                Comparator.comparingInt(replica ->
+                        order.contains(replica.id()) ? order.indexOf(replica.id()) : order.size()));
+        return own.withReplicas(replicas)
+                .withEach(replica ->
+                        replica.withOverrides(
+                                overridesOf(replica, theirs)
+                                        .withReads(
+                                                overridesOf(
+                                                                replica,
+                                                                ofCapacity
+                                                                                .replicaWith(
+                                                                                        replica
+                                                                                                .id())
+                                                                                .isPresent()
+                                                                        ? ofCapacity
+                                                                        : theirs)
+                                                        .reads())));
+    }
+
+    private static ReplicaOverrides overridesOf(Replica replica, GlobalTable known) {
+        return known.replicaWith(replica.id())
+                .map(Replica::overrides)
+                .orElse(ReplicaOverrides.NONE);
+    }
+}

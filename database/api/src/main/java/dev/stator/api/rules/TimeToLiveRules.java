@@ -1,0 +1,41 @@
+package dev.stator.api.rules;
+
+import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
+import dev.stator.model.table.TableSettings;
+import dev.stator.protocol.tables.TableChange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When the time to live of a table may be changed.
+ *
+ * <p>The service refuses a second change within the hour that the first one may take there. Here a
+ * change is in effect once it is answered, so nothing has to wait for another one.
+ */
+final class TimeToLiveRules {
+    private TimeToLiveRules() {}
+
+    /**
+     * The setting after a change.
+     *
+     * @throws ApiException if it is like that already, or items expire by another attribute
+     */
+    static TableSettings.TimeToLive changed(
+            TableSettings.@Nullable TimeToLive present,
+            TableChange.ExpirySetting change,
+            long nowMillis) {
+        boolean isEnabled = present != null && present.enabled();
+        if (present != null
+                && isEnabled
+                && !present.attributeName().equals(change.attributeName())) {
+            throw ApiException.validation(
+                    "TimeToLive is active on a different AttributeName: current AttributeName is "
+                            + present.attributeName());
+        }
+        if (isEnabled == change.enabled()) {
+            throw ApiException.validation(
+                    Messages.TIME_TO_LIVE_ALREADY + (isEnabled ? "enabled" : "disabled"));
+        }
+        return new TableSettings.TimeToLive(change.enabled(), change.attributeName(), nowMillis);
+    }
+}

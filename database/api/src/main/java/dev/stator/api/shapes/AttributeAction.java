@@ -1,0 +1,8 @@
+package dev.stator.api.shapes;
+
+/** What the legacy AttributeUpdates does with an attribute. */
+public enum AttributeAction {
+    ADD,
+    PUT,
+    DELETE
+}

@@ -1,0 +1,18 @@
+package dev.stator.api.shapes;
+
+import dev.stator.protocol.archive.Backup;
+
+/**
+ * Describes a backup.
+ *
+ * @param table as the backup has it
+ */
+public record BackupResponse(Backup backup, String arn, Status status, TableDescription table)
+        implements ApiResponse {
+    /** The states, with the names of the API. */
+    public enum Status {
+        CREATING,
+        AVAILABLE,
+        DELETED
+    }
+}

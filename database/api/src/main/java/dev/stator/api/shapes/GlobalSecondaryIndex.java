@@ -1,0 +1,14 @@
+package dev.stator.api.shapes;
+
+import java.util.List;
+
+/** A global secondary index as asked for. */
+public record GlobalSecondaryIndex(
+        String indexName,
+        List<KeySchemaElement> keySchema,
+        IndexProjection projection,
+        ThroughputSettings throughput) {
+    public GlobalSecondaryIndex {
+        keySchema = List.copyOf(keySchema);
+    }
+}

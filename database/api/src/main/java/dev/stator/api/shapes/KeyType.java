@@ -1,0 +1,7 @@
+package dev.stator.api.shapes;
+
+/** The part that an attribute plays in a key. */
+public enum KeyType {
+    HASH,
+    RANGE
+}

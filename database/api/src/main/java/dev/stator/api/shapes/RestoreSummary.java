@@ -1,0 +1,11 @@
+package dev.stator.api.shapes;
+
+import java.util.Optional;
+
+/**
+ * The restore that is filling a table.
+ *
+ * @param restoreMillis the restored moment, in milliseconds since 1970
+ */
+public record RestoreSummary(
+        Optional<String> sourceBackupArn, String sourceTableArn, long restoreMillis) {}

@@ -1,0 +1,7 @@
+package dev.stator.api.shapes;
+
+import java.util.Optional;
+
+/** Encryption at rest as asked for. */
+public record SseSpecification(
+        Optional<Boolean> enabled, Optional<SseType> sseType, Optional<String> kmsMasterKeyId) {}

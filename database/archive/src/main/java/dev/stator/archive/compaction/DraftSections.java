@@ -1,0 +1,176 @@
+package dev.stator.archive.compaction;
+
+import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.manifest.Section;
+import dev.stator.archive.manifest.TableHistory;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides which tables the next manifest stores. A small manifest, and the first of a tenure, store
+ * all. Any other stores its oldest section, and those that have changed; it shares the others with
+ * the manifest before.
+ *
+ * <p>A mark that only prolongs an idle group's span is no change. It waits for its section's turn,
+ * or for the first manifest after a minute.
+ */
+final class DraftSections {
+    private static final long MARK_WAIT_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+    private static final class Stored {
+        final Section section;
+        final int tables;
+        final long groups;
+        final long micros;
+        boolean isChanged;
+        boolean lacksMarks;
+        long lacksMarksSinceMicros;
+
+        Stored(Section section, int tables, long groups, long micros) {
+            this.section = section;
+            this.tables = tables;
+            this.groups = groups;
+            this.micros = micros;
+        }
+    }
+
+    private final int sectionGroups;
+
+    /** By their first tables. The first section also takes all lower ids. */
+    private final NavigableMap<TableId, Stored> sections = new TreeMap<>();
+
+    DraftSections(int sectionGroups) {
+        this.sectionGroups = sectionGroups;
+    }
+
+    private Optional<Stored> of(TableId table) {
+        return Optional.ofNullable(sections.floorEntry(table))
+                .or(() -> Optional.ofNullable(sections.firstEntry()))
+                .map(Map.Entry::getValue);
+    }
+
+    void changed(TableId table) {
+        of(table).ifPresent(stored -> stored.isChanged = true);
+    }
+
+    void changedAll() {
+        sections.values().forEach(stored -> stored.isChanged = true);
+    }
+
+    void marked(TableId table, long nowMicros) {
+        of(table)
+                .filter(stored -> !stored.lacksMarks)
+                .ifPresent(stored -> {
+                    stored.lacksMarks = true;
+                    stored.lacksMarksSinceMicros = nowMicros;
+                });
+    }
+
+    /** Returns whether a section lacks marks, or was stored too long ago. */
+    boolean areStale(long nowMicros, long ageMicrosMax) {
+        return sections.values().stream()
+                .anyMatch(stored ->
+                        stored.lacksMarks || Math.abs(nowMicros - stored.micros) > ageMicrosMax);
+    }
+
+    /** Returns the last manifest of whose log objects no section lacks a mark. */
+    long markedUpTo() {
+        return sections.values().stream()
+                .filter(stored -> stored.lacksMarks)
+                .mapToLong(stored -> stored.section.number())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the tables that the next manifest stores, in order. */
+    List<DraftTable> choose(NavigableMap<TableId, DraftTable> tables, long nowMicros) {
+        if (sections.isEmpty()) {
+            return List.copyOf(tables.values());
+        }
+        sections.values().stream()
+                .min(Comparator.comparingLong(stored -> stored.section.number()))
+                .ifPresent(oldest -> oldest.isChanged = true);
+        List<DraftTable> chosen = new ArrayList<>();
+        long groups = 0;
+        for (Stored stored : sections.values()) {
+            stored.isChanged |=
+                    stored.lacksMarks
+                            && Math.abs(nowMicros - stored.lacksMarksSinceMicros)
+                                    > MARK_WAIT_MICROS;
+            // A section that has shrunk joins the next.
+            stored.isChanged |= groups > 0 && 2 * groups < sectionGroups;
+            groups = stored.isChanged ? groups + stored.groups : 0;
+            if (stored.isChanged) {
+                TableId first = stored.section.first();
+                TableId next = sections.higherKey(first);
+                var from = first.equals(sections.firstKey()) ? tables : tables.tailMap(first, true);
+                chosen.addAll((next == null ? from : from.headMap(next, false)).values());
+            }
+        }
+        return chosen;
+    }
+
+    /**
+     * Puts what is left of the chosen tables into new sections, and returns all sections. A small
+     * manifest has none.
+     *
+     * @param tableCount of the whole draft
+     */
+    List<Section> renew(
+            Manifest.Head head, List<Folded> folded, List<TableHistory> chosen, int tableCount) {
+        sections.values().removeIf(stored -> stored.isChanged);
+        int kept = sections.values().stream().mapToInt(stored -> stored.tables).sum();
+        Invariants.check(
+                kept + chosen.size() == tableCount,
+                "a manifest has each table of its draft",
+                kept + chosen.size(),
+                tableCount);
+        if (head.version() < 2 || (sections.isEmpty() && groupsOf(chosen) <= sectionGroups)) {
+            return List.of();
+        }
+        for (int end = 0; end < chosen.size(); ) {
+            int first = end;
+            TableId next = sections.higherKey(chosen.get(first).id());
+            while (end < chosen.size()
+                    && Objects.equals(next, sections.higherKey(chosen.get(end).id()))) {
+                end++;
+            }
+            cut(head, folded, chosen.subList(first, end));
+        }
+        return sections.values().stream().map(stored -> stored.section).toList();
+    }
+
+    /** Cuts consecutive tables into sections of about equal size, and below twice the usual one. */
+    private void cut(Manifest.Head head, List<Folded> folded, List<TableHistory> tables) {
+        long all = groupsOf(tables);
+        long each = Math.ceilDiv(all, Math.max(1, all / sectionGroups));
+        for (int end = 0; end < tables.size(); ) {
+            int first = end;
+            long groups = 0;
+            while (end < tables.size() && groups < each) {
+                groups += groupsOf(tables.get(end++));
+            }
+            TableId id = tables.get(first).id();
+            Section section = new Section(id, head.number(), head.serial(), folded);
+            sections.put(id, new Stored(section, end - first, groups, head.publishedMicros()));
+        }
+    }
+
+    private static long groupsOf(List<TableHistory> tables) {
+        return tables.stream().mapToLong(DraftSections::groupsOf).sum();
+    }
+
+    private static long groupsOf(TableHistory table) {
+        return Math.max(1, table.chains().size());
+    }
+}

@@ -1,0 +1,141 @@
+package dev.stator.archive.compaction;
+
+import static dev.stator.protocol.format.Dating.SHORT_JUMP_MICROS;
+
+import dev.stator.archive.manifest.Clocks;
+import dev.stator.archive.manifest.Clocks.Reading;
+import dev.stator.archive.manifest.Clocks.Refusal;
+import dev.stator.protocol.archive.ArchiveStatus.Gap;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** A {@link Clocks.Group} as {@link WrongClocks} changes it. */
+final class GroupClock {
+
+    /** Beyond this number the two nearest gaps become one. */
+    private static final int REFUSALS_MAX = 16;
+
+    Reading highest = new Reading(0, 0);
+    long settledMicros;
+
+    final List<Refusal> refusals = new ArrayList<>();
+
+    /** Every group has a mark twice a minute. A new object for each would lengthen collections. */
+    private long markLsn;
+
+    private long markMicros;
+
+    Reading mark() {
+        return new Reading(markLsn, markMicros);
+    }
+
+    void mark(Reading reading) {
+        markLsn = reading.lsn();
+        markMicros = reading.micros();
+    }
+
+    void load(Clocks.Group group) {
+        highest = group.highest();
+        mark(group.mark());
+        settledMicros = group.settledMicros();
+
+        refusals.addAll(group.refusals());
+    }
+
+    Clocks.Group toGroup(GroupId id) {
+        return new Clocks.Group(id, highest, mark(), settledMicros, List.copyOf(refusals));
+    }
+
+    /** The child of a split has its parent's items, with their timestamps. */
+    void inherit(GroupClock parent, long splitLsn) {
+        long micros = parent.highest.micros();
+        if (micros > highest.micros()
+                && (parent.highest.lsn() <= splitLsn || !parent.refusals.isEmpty())) {
+            highest = new Reading(Math.max(splitLsn, highest.lsn()), micros);
+        }
+    }
+
+    static long lengthOf(Gap gap) {
+        return gap.toMicros() - gap.fromMicros();
+    }
+
+    /** Gaps whose ends lie far apart stay apart, since only one of them may be shortened later. */
+    void refuse(Refusal added) {
+        for (int i = refusals.size() - 1; i >= 0; i--) {
+            Gap known = refusals.get(i).gap();
+            if (overlap(known, added.gap())
+                    && Math.abs(known.toMicros() - added.gap().toMicros()) <= SHORT_JUMP_MICROS) {
+                refusals.set(i, joined(refusals.get(i), added));
+                return;
+            }
+        }
+        refusals.add(added);
+        refusals.sort(Comparator.comparingLong(refusal -> refusal.gap().fromMicros()));
+        if (refusals.size() > REFUSALS_MAX) {
+            int nearest =
+                    IntStream.range(0, REFUSALS_MAX)
+                            .boxed()
+                            .min(
+                                    Comparator.comparingLong(i ->
+                                            refusals.get(i + 1).gap().fromMicros()
+                                                    - refusals.get(i).gap().toMicros()))
+                            .orElseThrow();
+            refusals.set(nearest, joined(refusals.get(nearest), refusals.remove(nearest + 1)));
+        }
+    }
+
+    boolean refusesAny(Gap gap) {
+        return refusals.stream().anyMatch(refusal -> overlap(refusal.gap(), gap));
+    }
+
+    private static boolean overlap(Gap a, Gap b) {
+        return a.fromMicros() <= b.toMicros() && b.fromMicros() <= a.toMicros();
+    }
+
+    private static Refusal joined(Refusal a, Refusal b) {
+        return new Refusal(
+                Math.max(a.lsn(), b.lsn()),
+                new Gap(
+                        Math.min(a.gap().fromMicros(), b.gap().fromMicros()),
+                        Math.max(a.gap().toMicros(), b.gap().toMicros())));
+    }
+
+    /** Lets a gap that has neither a beginning nor an end begin at a time, if there is one. */
+    boolean giveBackPast(long untilMicros) {
+        List<Refusal> whole =
+                refusals.stream()
+                        .filter(each -> each.gap().equals(new Gap(0, Gap.OPEN)) && untilMicros > 0)
+                        .toList();
+        refusals.removeAll(whole);
+        whole.forEach(each -> refuse(new Refusal(each.lsn(), new Gap(untilMicros, Gap.OPEN))));
+        return !whole.isEmpty();
+    }
+
+    /** Makes the moments before a time a gap of their own, which nothing gives back. */
+    void splitOpenGaps(long micros) {
+        List<Refusal> open =
+                refusals.stream()
+                        .filter(each ->
+                                each.gap().toMicros() == Gap.OPEN
+                                        && each.gap().fromMicros() < micros)
+                        .toList();
+        refusals.removeAll(open);
+        for (Refusal each : open) {
+            refuse(new Refusal(each.lsn(), new Gap(micros, Gap.OPEN)));
+            refuse(new Refusal(each.lsn(), new Gap(each.gap().fromMicros(), micros)));
+        }
+    }
+
+    /** Every change up to an LSN counts from a time on, so their gaps beyond a limit end there. */
+    void endGaps(Reading whole, long limitMicros) {
+        refusals.replaceAll(refusal ->
+                refusal.lsn() <= whole.lsn() && refusal.gap().toMicros() > limitMicros
+                        ? new Refusal(
+                                refusal.lsn(), new Gap(refusal.gap().fromMicros(), whole.micros()))
+                        : refusal);
+        refusals.removeIf(refusal -> lengthOf(refusal.gap()) <= 0);
+    }
+}

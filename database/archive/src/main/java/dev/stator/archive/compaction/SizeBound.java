@@ -1,0 +1,145 @@
+package dev.stator.archive.compaction;
+
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps the layers below half of the bound of size, since a merge writes before it deletes. Above
+ * that it shortens all windows, more with each merge that leaves too much, and at last gives up
+ * tables. Pins stay in any case. A pinned table loses its window only beyond the whole bound.
+ */
+final class SizeBound {
+    /** What each round leaves of a window. */
+    private static final List<Double> SHARES = List.of(0.5, 0.125, 0.0);
+
+    private final Draft draft;
+    private final long boundBytes;
+
+    /** How many shares have been tried since the layers were small enough. */
+    private int round;
+
+    private boolean isMergeDue;
+
+    /** Set where pins leave nothing to drop, so that merges do not repeat in vain. */
+    private long toleratedBytes;
+
+    /** How many pins there were then. With fewer, a merge may drop more. */
+    private int toleratedPins;
+
+    SizeBound(Draft draft, long boundBytes) {
+        this.draft = draft;
+        this.boundBytes = boundBytes;
+    }
+
+    /** Returns whether a merge of all layers must run at once. */
+    boolean needsMerge() {
+        if (toleratedBytes > 0 && draft.pinCount() < toleratedPins) {
+            toleratedBytes = 0;
+        }
+        if (draft.sizeBytes() <= boundBytes / 2) {
+            draft.full(false);
+        }
+        if (!isMergeDue
+                && boundBytes > 0
+                && draft.sizeBytes() > Math.max(boundBytes / 2, toleratedBytes)) {
+            round = 0;
+            shorten();
+        }
+        return isMergeDue;
+    }
+
+    private void shorten() {
+        double share = SHARES.get(round++);
+        draft.tables().forEach(table -> table.shorten(share));
+        draft.sections().changedAll();
+        draft.changed();
+        isMergeDue = true;
+    }
+
+    /**
+     * A merge of all layers has ended.
+     *
+     * @param keptBytes the weight of each table in its layer
+     */
+    void merged(long sizeBytes, Map<TableId, Long> keptBytes) {
+        boolean wasDue = isMergeDue;
+        isMergeDue = false;
+        toleratedBytes = 0;
+        long excessBytes = sizeBytes - boundBytes / 8 * 3;
+        if (wasDue && excessBytes > 0) {
+            shrink(sizeBytes, excessBytes, keptBytes);
+        }
+        if (!isMergeDue) {
+            draft.full(
+                    boundBytes > 0
+                            && sizeBytes > boundBytes / 2
+                            && (wasDue || draft.isFull())
+                            && draft.pinCount() > 0);
+        }
+    }
+
+    private void shrink(long sizeBytes, long excessBytes, Map<TableId, Long> keptBytes) {
+        if (round < SHARES.size()) {
+            shorten();
+        } else {
+            long weight = keptBytes.values().stream().mapToLong(Long::longValue).sum();
+            isMergeDue =
+                    giveUp((double) excessBytes / sizeBytes * weight, keptBytes)
+                            || (sizeBytes > boundBytes && giveUpPinned());
+            toleratedBytes = sizeBytes + sizeBytes / 4;
+            toleratedPins = draft.pinCount();
+        }
+    }
+
+    /** Gives up deleted tables first, then the largest. Returns whether there was one. */
+    private boolean giveUp(double excessWeight, Map<TableId, Long> weights) {
+        List<DraftTable> candidates =
+                draft.tables().stream()
+                        .filter(table -> weights.containsKey(table.id()) && !table.isGivenUp())
+                        .filter(table -> !table.isPinned() && !table.id().equals(TableId.NONE))
+                        .sorted(
+                                Comparator.comparing((DraftTable table) -> !table.hasEnded())
+                                        .thenComparingLong(
+                                                table -> -weights.getOrDefault(table.id(), 0L)))
+                        .toList();
+        double left = excessWeight;
+        if (candidates.stream().mapToLong(table -> weights.getOrDefault(table.id(), 0L)).sum()
+                < left) {
+            return false;
+        }
+        for (DraftTable table : candidates) {
+            if (left > 0) {
+                left -= (double) weights.getOrDefault(table.id(), 0L);
+                giveUp(table);
+            }
+        }
+        return true;
+    }
+
+    /** Spares the tables whose pins wait for their moments. Returns whether there was another. */
+    private boolean giveUpPinned() {
+        List<DraftTable> pinned =
+                draft.tables().stream()
+                        .filter(table ->
+                                table.isPinned() && !table.isGivenUp() && table.hasWholePins())
+                        .toList();
+        pinned.forEach(this::giveUp);
+        return !pinned.isEmpty();
+    }
+
+    private void giveUp(DraftTable table) {
+        table.giveUp(boundBytes);
+        draft.changed(table);
+        draft.found(
+                Kind.TOO_LARGE,
+                "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored%s"
+                        .formatted(
+                                table.id(),
+                                boundBytes,
+                                table.isPinned() ? " but from its backups" : ""),
+                !table.hasEnded());
+    }
+}

@@ -1,0 +1,150 @@
+package dev.stator.archive.compaction;
+
+import dev.stator.archive.log.LogObjectName;
+import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.objects.DamagedObjectException;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.sortedrun.Epoch;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * An epoch's store, in which an object counts as damaged once a read of it has failed for five
+ * minutes while manifests could be read. Only a read is such proof: a store that refuses all reads
+ * may still list and create. A wrong key, a refused access and a timeout do not count, since the
+ * object is sound once the operator has removed their cause.
+ */
+public final class UnreadableObjects implements ObjectStore {
+    private static final long STRIKE_MICROS = TimeUnit.SECONDS.toMicros(30);
+
+    /** Strikes are counted, so that a clock that jumps does not shorten the wait. */
+    private static final int STRIKES_MAX = 10;
+
+    private static final int FAILURES_MAX = 2048;
+    private static final long WHOLE = -1;
+
+    private final Epoch epoch;
+    private final ObjectStore store;
+    private final LongSupplier clockMicros;
+    private final SequencedMap<Place, Failure> failures = new LinkedHashMap<>();
+
+    /** A bad sector fails only the reads that touch it. */
+    private record Place(String name, long offset) {}
+
+    private record Failure(int strikes, long lastMicros) {}
+
+    private interface Read {
+        byte[] run() throws IOException;
+    }
+
+    public UnreadableObjects(Epoch epoch, LongSupplier clockMicros) {
+        this.epoch = epoch;
+        this.store = epoch.store();
+        this.clockMicros = clockMicros;
+    }
+
+    @Override
+    public byte[] read(String name) throws IOException {
+        return watch(new Place(name, WHOLE), () -> store.read(name));
+    }
+
+    @Override
+    public byte[] read(String name, long offset, int length) throws IOException {
+        return watch(new Place(name, offset), () -> store.read(name, offset, length));
+    }
+
+    private byte[] watch(Place place, Read read) throws IOException {
+        try {
+            byte[] bytes = read.run();
+            failures.remove(place);
+            return bytes;
+        } catch (MissingObjectException
+                | DamagedObjectException
+                | AccessDeniedException
+                | InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            if (isOwn(place.name()) && strike(place) >= STRIKES_MAX) {
+                // The caller reads the whole object next, which need not wait as long again.
+                failures.putLast(
+                        new Place(place.name(), WHOLE),
+                        new Failure(STRIKES_MAX, clockMicros.getAsLong()));
+                throw damage(place.name(), e);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns what the failed read of an object becomes once that counts as damaged. */
+    public static DamagedObjectException damage(String name, IOException failure) {
+        return new DamagedObjectException(
+                name, "it has been unreadable for minutes: " + failure.getMessage());
+    }
+
+    /** Returns the objects that count as damaged. */
+    public Set<String> names() {
+        return failures.entrySet().stream()
+                .filter(each -> each.getValue().strikes() >= STRIKES_MAX)
+                .map(each -> each.getKey().name())
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isOwn(String name) {
+        return name.startsWith(epoch.prefix()) || LogObjectName.parse(name).isPresent();
+    }
+
+    /** Notes a failure, and returns the strikes in a row. */
+    private int strike(Place place) {
+        long nowMicros = clockMicros.getAsLong();
+        Failure last = failures.get(place);
+        if (last != null && Math.abs(nowMicros - last.lastMicros()) < STRIKE_MICROS) {
+            return last.strikes();
+        }
+        int strikes = last != null && readsOtherThan(place.name()) ? last.strikes() + 1 : 0;
+        failures.putLast(place, new Failure(strikes, nowMicros));
+        while (failures.size() > FAILURES_MAX) {
+            failures.pollFirstEntry();
+        }
+        return strikes;
+    }
+
+    private boolean readsOtherThan(String name) {
+        Manifests manifests = new Manifests(epoch);
+        try {
+            for (long number : manifests.numbersAbove(0).reversed()) {
+                if (!name.startsWith(manifests.nameOf(number))) {
+                    manifests.read(number);
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException _) {
+            // The caller reports the failure of its own read.
+            return false;
+        }
+    }
+
+    @Override
+    public boolean create(String name, byte[] bytes) throws IOException {
+        return store.create(name, bytes);
+    }
+
+    @Override
+    public List<Listed> list(String prefix, String after, int limit) throws IOException {
+        return store.list(prefix, after, limit);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        store.delete(name);
+    }
+}

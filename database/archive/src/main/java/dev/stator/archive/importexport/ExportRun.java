@@ -1,0 +1,158 @@
+package dev.stator.archive.importexport;
+
+import dev.stator.archive.jobs.JobRun;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.jobs.FileProgress;
+import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobWorker;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the records of an export, piece by piece. A piece is one data file, or none if it has no
+ * record, and its end is a checkpoint. Where it ends depends only on where it began, so every
+ * worker cuts the same pieces.
+ */
+final class ExportRun implements JobRun {
+    /**
+     * A piece ends with the record that brings its text to this size. Only its compressed form is
+     * held.
+     */
+    static final int TEXT_BYTES = 8 << 20;
+
+    /** From this file on, pieces are four times as large. */
+    private static final int SMALL_FILES = 1_024;
+
+    /**
+     * A piece also ends when so many times its size was read, so that a filter does not keep
+     * checkpoints away.
+     */
+    private static final int READ_FACTOR = 8;
+
+    private static final int STEP_BYTES = 256 << 10;
+
+    /** Small items cost more than their bytes. */
+    private static final int KEY_COST_BYTES = 128;
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final ExportRecords records;
+    private final ExportFiles files;
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private JobProgress progress;
+    private @Nullable Piece piece;
+    private boolean hasReadAll;
+    private boolean isDone;
+
+    private static final class QuickGzip extends GZIPOutputStream {
+        QuickGzip(OutputStream target) throws IOException {
+            super(target, BUFFER_BYTES);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+    }
+
+    private static final class Piece {
+        final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        final OutputStream text;
+        Optional<PlacementKey> last;
+        long records;
+        long sizeBytes;
+        long textBytes;
+        long readBytes;
+
+        Piece(Optional<PlacementKey> after) throws IOException {
+            text = new BufferedOutputStream(new QuickGzip(compressed), BUFFER_BYTES);
+            last = after;
+        }
+    }
+
+    ExportRun(ExportRecords records, ExportFiles files, JobProgress from) {
+        this.records = records;
+        this.files = files;
+        this.progress = from;
+    }
+
+    /** A turn ends between two pieces, so a step reads whether the turn is over or not. */
+    @Override
+    public long step(boolean mayRead) throws IOException {
+        if (hasReadAll && piece == null) {
+            isDone = files.finish(progress);
+            return 0;
+        }
+        Piece open = piece == null ? new Piece(progress.after()) : piece;
+        piece = open;
+        long stepEnd = open.readBytes + STEP_BYTES;
+        while (!hasReadAll && !isFull(open) && open.readBytes < stepEnd) {
+            add(records.next(), open);
+        }
+        if (hasReadAll || isFull(open)) {
+            end(open);
+        }
+        return 0;
+    }
+
+    private boolean isFull(Piece open) {
+        long bytes = progress.files().files() < SMALL_FILES ? TEXT_BYTES : 4L * TEXT_BYTES;
+        return open.textBytes >= bytes || open.readBytes >= READ_FACTOR * bytes;
+    }
+
+    private void add(ExportRecords.@Nullable Next next, Piece open) throws IOException {
+        if (next == null) {
+            hasReadAll = true;
+            return;
+        }
+        open.last = Optional.of(next.key());
+        open.readBytes += next.readBytes() + KEY_COST_BYTES;
+        if (next.record().isPresent()) {
+            line.reset();
+            files.encode(next.record().get(), line);
+            line.writeTo(open.text);
+            open.records++;
+            open.sizeBytes += next.sizeBytes();
+            open.textBytes += line.size();
+        }
+    }
+
+    /** An export without records has one empty file. */
+    private void end(Piece open) throws IOException {
+        open.text.close();
+        long count = progress.files().files();
+        if (open.records > 0 || (hasReadAll && count == 0)) {
+            count++;
+            files.writeData(count, open.records, open.compressed.toByteArray());
+        }
+        progress =
+                new JobProgress(
+                        open.last,
+                        progress.items() + open.records,
+                        progress.sizeBytes() + open.sizeBytes,
+                        new FileProgress(count, FileProgress.Position.START, 0, 0, ""));
+        piece = null;
+    }
+
+    @Override
+    public JobProgress progress() {
+        return progress;
+    }
+
+    @Override
+    public JobWorker.State state() {
+        return isDone ? JobWorker.State.DONE : JobWorker.State.RUNNING;
+    }
+
+    @Override
+    public String reason() {
+        return "";
+    }
+
+    @Override
+    public boolean isDrained() {
+        return piece == null && !hasReadAll;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.stator.archive.jobs;
+
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.jobs.TableMoment;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Yields the items that a job loads, in the order of their keys. Any thread opens cursors, and one
+ * at a time uses each.
+ */
+public interface ItemSource {
+    /** An item with its placement key. */
+    record Entry(PlacementKey key, StoredItem item) {}
+
+    /** The items of one range. */
+    interface Cursor {
+        /**
+         * Returns the next item, or null behind the last one. A call that has failed can be
+         * repeated, unless an object was bad or items are lost.
+         *
+         * @throws IOException as {@link ItemSource#open} does
+         */
+        @Nullable Entry next() throws IOException;
+    }
+
+    /** The cursor's archive was closed. A new cursor opens it again. */
+    final class ClosedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public ClosedException() {
+            super("the old archive was closed, and is opened again");
+        }
+    }
+
+    /** The archive does not give the items. A job fails if that lasts. */
+    final class ItemsLostException extends JobFailedException {
+        private static final long serialVersionUID = 1L;
+
+        public ItemsLostException(IOException cause) {
+            super(cause);
+        }
+    }
+
+    /**
+     * @throws IOException if the items cannot be read. Unless it is an {@link ItemsLostException},
+     *     that may pass
+     */
+    Cursor open(TableMoment moment, KeyRange range) throws IOException;
+}

@@ -1,0 +1,53 @@
+package dev.stator.archive.jobs;
+
+import dev.stator.archive.objects.DamagedObjectException;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.jobs.TableMoment;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** A cursor that its first read opens, and whose read can be repeated after any failure. */
+public final class ResumingCursor implements ItemSource.Cursor {
+    /** After so many failures in a row, a newer manifest may avoid the object or call it lost. */
+    static final int FAILURES_MAX = 20;
+
+    private final ItemSource source;
+    private final TableMoment moment;
+    private final KeyRange range;
+    private ItemSource.@Nullable Cursor opened;
+    private @Nullable PlacementKey last;
+    private int failures;
+
+    public ResumingCursor(ItemSource source, TableMoment moment, KeyRange range) {
+        this.source = source;
+        this.moment = moment;
+        this.range = range;
+    }
+
+    @Override
+    public ItemSource.@Nullable Entry next() throws IOException {
+        if (opened == null) {
+            opened =
+                    source.open(
+                            moment, last == null ? range : new KeyRange(last.next(), range.to()));
+            failures = 0;
+        }
+        try {
+            ItemSource.Entry entry = opened.next();
+            last = entry == null ? last : entry.key();
+            failures = 0;
+            return entry;
+        } catch (MissingObjectException
+                | DamagedObjectException
+                | JobFailedException
+                | ItemSource.ClosedException e) {
+            opened = null;
+            throw e;
+        } catch (IOException e) {
+            opened = ++failures < FAILURES_MAX ? opened : null;
+            throw e;
+        }
+    }
+}

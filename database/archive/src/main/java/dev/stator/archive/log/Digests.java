@@ -1,0 +1,61 @@
+package dev.stator.archive.log;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.XxHash64;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.Digest;
+import dev.stator.protocol.format.ArchiveRecord.Version;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the digests by which copies of entries are compared. A digest has 32 bits of hash above
+ * the second of the oldest version. Log objects hold digests, so the functions must not change.
+ */
+public final class Digests {
+    private static final long MICROS_PER_SECOND = 1_000_000;
+    private static final long SECONDS_MAX = 0xFFFF_FFFFL;
+    private static final long MIX = 0x9E3779B97F4A7C15L;
+
+    /** The digest of no entry. */
+    public static final long NONE = SECONDS_MAX;
+
+    private Digests() {}
+
+    /** Returns the record that stands for one entry or split. */
+    public static Digest recordOf(ArchiveRecord entry) {
+        return new Digest(entry.group(), entry.table(), entry.lsn(), 1, of(entry));
+    }
+
+    /** Returns the digest of some entries and the one after them. */
+    public static long join(long before, long next) {
+        return ((before & ~SECONDS_MAX) * MIX + (next & ~SECONDS_MAX))
+                | Math.min(before & SECONDS_MAX, next & SECONDS_MAX);
+    }
+
+    /** Returns a time that is not above any timestamp of the entries. */
+    public static long oldestMicros(long digest) {
+        return (digest & SECONDS_MAX) * MICROS_PER_SECOND;
+    }
+
+    public static long of(ArchiveRecord record) {
+        long hash = 0;
+        long seconds = SECONDS_MAX;
+        if (record instanceof ArchiveRecord.Entry entry) {
+            for (Version version : entry.versions()) {
+                hash =
+                        mix(
+                                mix(hash, version.key().bytes()) + version.timestampMicros(),
+                                version.item());
+                seconds = Math.clamp(version.timestampMicros() / MICROS_PER_SECOND, 0, seconds);
+            }
+        } else if (record instanceof ArchiveRecord.Split split) {
+            hash = mix(split.child().value(), split.childRange().from().bytes());
+        }
+        return (hash & ~SECONDS_MAX) | seconds;
+    }
+
+    private static long mix(long hash, @Nullable Bytes bytes) {
+        long more = bytes == null ? 1 : XxHash64.hash(bytes.unsafeArray(), 0, bytes.size());
+        return (Long.rotateLeft(hash, 23) ^ more) * MIX;
+    }
+}

@@ -1,0 +1,5 @@
+/** The format of log objects, in which nodes hand their records to the archivist. */
+@NullMarked
+package dev.stator.archive.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,86 @@
+package dev.stator.archive.manifest;
+
+import dev.stator.archive.sortedrun.LayerKey;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.archive.ArchiveStatus.Gap;
+import dev.stator.protocol.format.Dating;
+import dev.stator.replication.GroupId;
+import java.util.List;
+
+/**
+ * What the archive knows of the clocks that have led a table, and what wrong ones have left.
+ *
+ * @param sparedPins the pins that were whole before a gap took their moments, and stay so
+ */
+public record Clocks(List<Group> groups, List<Correction> corrections, List<Long> sparedPins) {
+    public static final Clocks NONE = new Clocks(List.of(), List.of(), List.of());
+
+    /**
+     * The times that one group's log has shown.
+     *
+     * @param highest the latest time from which a change counts
+     * @param mark the leader's clock at its last mark
+     * @param settledMicros of that mark
+     */
+    public record Group(
+            GroupId id,
+            Reading highest,
+            Reading mark,
+            long settledMicros,
+            List<Refusal> refusals) {}
+
+    /** A time at an LSN. */
+    public record Reading(long lsn, long micros) {}
+
+    /** Moments that are refused because of the entries and marks up to an LSN. */
+    public record Refusal(long lsn, Gap gap) {}
+
+    /**
+     * From a moment on, the versions up to a rank count although they are stamped much later.
+     *
+     * @param highestMicros none of them is stamped later
+     * @param sparedPins the pins that were whole before, to which it does not apply
+     */
+    public record Correction(
+            KeyRange range, long rank, long fromMicros, long highestMicros, List<Long> sparedPins) {
+        public boolean appliesAt(long micros) {
+            return fromMicros <= micros && micros < highestMicros && !sparedPins.contains(micros);
+        }
+    }
+
+    /** Returns whether one of the corrections is about a version of a layer. */
+    public static boolean covers(
+            List<Correction> corrections, Bytes layerKey, long rank, long timestampMicros) {
+        PlacementKey key = LayerKey.placementKey(layerKey);
+        return corrections.stream()
+                .anyMatch(each ->
+                        rank <= each.rank()
+                                && timestampMicros > each.fromMicros() + Dating.TOLERANCE_MICROS
+                                && each.range().contains(key));
+    }
+
+    /** Returns the moments that are refused, in no order. */
+    public List<Gap> gaps() {
+        return groups.stream()
+                .flatMap(group -> group.refusals().stream())
+                .map(Refusal::gap)
+                .toList();
+    }
+
+    public boolean refuses(long micros) {
+        return groups.stream()
+                        .flatMap(group -> group.refusals().stream())
+                        .anyMatch(refusal -> refusal.gap().contains(micros))
+                && !sparedPins.contains(micros);
+    }
+
+    /** Returns the first moment that can have a version with this timestamp or a later one. */
+    public long countsFrom(long timestampMicros) {
+        return corrections.stream()
+                .filter(correction -> timestampMicros <= correction.highestMicros())
+                .mapToLong(Correction::fromMicros)
+                .reduce(timestampMicros, Math::min);
+    }
+}

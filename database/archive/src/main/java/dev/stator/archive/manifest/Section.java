@@ -1,0 +1,15 @@
+package dev.stator.archive.manifest;
+
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import java.util.List;
+
+/**
+ * Consecutive tables of a large manifest, up to the first of the next section. Later manifests of
+ * the same tenure share it while its tables get nothing but marks of idle groups.
+ *
+ * @param number of the manifest that has stored it
+ * @param serial that manifest's {@link Manifest.Head#serial}
+ * @param folded that manifest's log objects. The section lacks the marks of later ones
+ */
+public record Section(TableId first, long number, long serial, List<Folded> folded) {}

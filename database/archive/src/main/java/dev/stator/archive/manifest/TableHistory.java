@@ -1,0 +1,249 @@
+package dev.stator.archive.manifest;
+
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveStatus.Gap;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.format.Dating;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the archive has of one table.
+ *
+ * @param highestMicros the time from which all changes count that were folded
+ * @param pins the moments that are kept although they may lie before the horizon, in order
+ * @param ended the spans that no chain prolongs
+ */
+public record TableHistory(
+        TableId id,
+        Retention retention,
+        long highestMicros,
+        List<Long> pins,
+        List<FrozenPin> frozen,
+        List<Span> ended,
+        List<Chain> chains,
+        List<Doubt> doubts,
+        Clocks clocks) {
+
+    public TableHistory {
+        pins = List.copyOf(pins);
+        frozen = List.copyOf(frozen);
+        ended = List.copyOf(ended);
+        chains = List.copyOf(chains);
+        doubts = List.copyOf(doubts);
+    }
+
+    /**
+     * How much of the history is kept.
+     *
+     * @param periodMicros how far the window reaches back
+     * @param horizonMicros merges may have dropped what only earlier moments need
+     * @param beganMicros when the archive took the table in
+     * @param endedMicros when the table was deleted or left the archive; zero before that
+     * @param exceededBytes the archive's bound of size for which the table was too large, or zero
+     */
+    public record Retention(
+            long periodMicros,
+            long horizonMicros,
+            long beganMicros,
+            long endedMicros,
+            long exceededBytes) {}
+
+    /** Returns the ended spans and those of the chains. */
+    public List<Span> spans() {
+        List<Span> spans = new ArrayList<>(ended);
+        for (Chain chain : chains) {
+            if (chain.span() != null) {
+                spans.add(chain.span());
+            }
+        }
+        return spans;
+    }
+
+    /** Returns the history as readers have it: its spans leave out the moments in doubt. */
+    public TableHistory sound() {
+        return without(doubts);
+    }
+
+    /** Returns a history in which these doubts have cut the spans, and the others do not count. */
+    public TableHistory without(List<Doubt> counted) {
+        if (doubts.isEmpty()) {
+            return this;
+        }
+        List<FrozenPin> soundPins = new ArrayList<>();
+        for (FrozenPin pin : frozen) {
+            Doubt.cut(pin.span(), counted)
+                    .forEach(rest -> soundPins.add(new FrozenPin(rest, pin.ceiling())));
+        }
+        List<Span> soundSpans =
+                spans().stream().flatMap(span -> Doubt.cut(span, counted).stream()).toList();
+        for (FrozenPin pin : soundPins) {
+            if (pin.span().isEmpty()) {
+                // A later base has the moment too, but with the writes that the pin keeps out.
+                soundSpans =
+                        soundSpans.stream()
+                                .flatMap(span ->
+                                        span.without(pin.span().range(), pin.micros()).stream())
+                                .toList();
+            }
+        }
+        return new TableHistory(
+                id,
+                retention,
+                highestMicros,
+                pins,
+                soundPins,
+                soundSpans,
+                List.of(),
+                List.of(),
+                clocks);
+    }
+
+    /**
+     * Returns the history for a manifest of version 1, which cannot name the gaps of wrong clocks:
+     * its spans leave them out.
+     */
+    TableHistory withGapsInSpans(long nowMicros) {
+        if (clocks.gaps().isEmpty()) {
+            return this;
+        }
+        List<Span> rest = new ArrayList<>();
+        ended.forEach(span -> rest.addAll(besidesGaps(span)));
+        List<Chain> later = new ArrayList<>();
+        for (Chain chain : chains) {
+            Span span = chain.span();
+            long from = span == null ? 0 : endOfGaps(chain.group(), span, nowMicros);
+            if (span == null || from <= span.fromMicros()) {
+                later.add(chain);
+            } else {
+                rest.addAll(besidesGaps(span.to(Math.min(span.toMicros(), from - 1))));
+                later.add(chain.with(span.from(from)));
+            }
+        }
+        return new TableHistory(
+                id, retention, highestMicros, pins, frozen, rest, later, doubts, clocks);
+    }
+
+    /** A later tenure cannot shorten a gap, so none reaches far beyond the present. */
+    private long endOfGaps(GroupId group, Span span, long nowMicros) {
+        long limit = Math.min(nowMicros, span.toMicros()) + 2 * Dating.SHORT_JUMP_MICROS;
+        return clocks.groups().stream()
+                .filter(each -> each.id().equals(group))
+                .flatMap(each -> each.refusals().stream().map(Clocks.Refusal::gap))
+                .filter(gap -> gap.fromMicros() < limit)
+                .mapToLong(gap -> Math.min(gap.toMicros(), limit))
+                .reduce(0, Math::max);
+    }
+
+    /** Returns the parts of a span that lie in no gap, and its spared pins. */
+    private List<Span> besidesGaps(Span span) {
+        List<Span> rest = new ArrayList<>();
+        long next = span.fromMicros();
+        for (Gap gap : joined(new ArrayList<>(clocks.gaps()))) {
+            rest.add(span.from(next).to(Math.min(span.toMicros(), gap.fromMicros() - 1)));
+            next = Math.max(next, gap.toMicros());
+        }
+        rest.add(span.from(next));
+        clocks.sparedPins().stream()
+                .filter(span::contains)
+                .forEach(pin -> rest.add(span.from(pin).to(pin)));
+        rest.removeIf(Span::isEmpty);
+        return rest;
+    }
+
+    public boolean isInDoubt(Span span) {
+        return doubts.stream().anyMatch(doubt -> doubt.covers(span));
+    }
+
+    /** Returns the spans, and those of the frozen pins. */
+    public List<Span> allSpans() {
+        List<Span> spans = spans();
+        frozen.forEach(pin -> spans.add(pin.span()));
+        return spans;
+    }
+
+    /** Returns whether merges keep what a moment needs. */
+    public boolean keeps(long micros) {
+        return micros >= retention.horizonMicros() || pins.contains(micros);
+    }
+
+    /**
+     * Returns the moments from the given one on at which spans cover all keys, if there are any.
+     */
+    public Optional<Window> window(long notBeforeMicros) {
+        return windowOf(
+                sound().spans(),
+                clocks.gaps(),
+                Math.max(notBeforeMicros, retention.horizonMicros()));
+    }
+
+    /** Returns the pins at which spans cover all keys. */
+    public List<Long> wholePins() {
+        if (pins.isEmpty()) {
+            return pins;
+        }
+        boolean hasGaps = !clocks.gaps().isEmpty();
+        return windowOf(sound().allSpans(), List.of(), 0)
+                .map(all ->
+                        pins.stream()
+                                .filter(pin ->
+                                        all.contains(pin) && !(hasGaps && clocks.refuses(pin)))
+                                .toList())
+                .orElse(List.of());
+    }
+
+    /**
+     * Returns whether only the pins can be read, now and later: no span has another moment, and no
+     * version that the layers have can become part of a new span.
+     */
+    public boolean keepsPinsOnly() {
+        return ended.stream().allMatch(span -> span.toMicros() < retention.horizonMicros())
+                && chains.stream().allMatch(Chain::needsNoVersion);
+    }
+
+    private Optional<Window> windowOf(List<Span> spans, List<Gap> refused, long first) {
+        List<Gap> uncovered = new ArrayList<>();
+        for (Gap gap : refused) {
+            if (gap.toMicros() > first) {
+                uncovered.add(new Gap(Math.max(first, gap.fromMicros()), gap.toMicros()));
+            }
+        }
+        for (List<Span> slice : KeySlices.of(spans, Span::range).values()) {
+            slice.sort(Comparator.comparingLong(Span::fromMicros));
+            long next = first;
+            for (Span span : slice) {
+                if (!span.isEmpty() && span.toMicros() >= next) {
+                    if (span.fromMicros() > next) {
+                        uncovered.add(new Gap(next, span.fromMicros()));
+                    }
+                    next = span.toMicros() + 1;
+                }
+            }
+            uncovered.add(new Gap(next, Gap.OPEN));
+        }
+        List<Gap> gaps = joined(uncovered);
+        long latest = gaps.removeLast().fromMicros() - 1;
+        if (latest < first) {
+            return Optional.empty();
+        }
+        boolean beginsLater = !gaps.isEmpty() && gaps.getFirst().fromMicros() == first;
+        long earliest = beginsLater ? gaps.removeFirst().toMicros() : first;
+        return Optional.of(new Window(id, earliest, latest, gaps));
+    }
+
+    private static List<Gap> joined(List<Gap> gaps) {
+        gaps.sort(Comparator.comparingLong(Gap::fromMicros));
+        List<Gap> joined = new ArrayList<>();
+        for (Gap gap : gaps) {
+            if (joined.isEmpty() || joined.getLast().toMicros() < gap.fromMicros()) {
+                joined.add(gap);
+            } else if (joined.getLast().toMicros() < gap.toMicros()) {
+                joined.add(new Gap(joined.removeLast().fromMicros(), gap.toMicros()));
+            }
+        }
+        return joined;
+    }
+}

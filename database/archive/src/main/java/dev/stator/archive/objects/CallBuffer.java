@@ -1,0 +1,74 @@
+package dev.stator.archive.objects;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.WritableByteChannel;
+
+/**
+ * The bytes that one of the {@link DirectoryCalls} reads or writes. The call copies them in pieces,
+ * and its caller closes the buffer. So a call that is left behind holds one piece, and fails if it
+ * ever continues.
+ */
+public final class CallBuffer implements AutoCloseable {
+    /** The JDK keeps another buffer of this size for the thread, beside the heap. */
+    private static final int PIECE_BYTES = 64 << 10;
+
+    private byte[] bytes;
+    private boolean isClosed;
+
+    /** Creates a buffer to read into. */
+    public CallBuffer() {
+        this(new byte[0]);
+    }
+
+    public CallBuffer(byte[] content) {
+        bytes = content;
+    }
+
+    /** Returns false if the channel ends before so many bytes. */
+    public boolean readFrom(ReadableByteChannel channel, int length) throws IOException {
+        allocate(length);
+        ByteBuffer piece = ByteBuffer.allocate(Math.min(PIECE_BYTES, length));
+        for (int at = 0; at < length; at += piece.limit()) {
+            if (channel.read(piece.clear().limit(Math.min(PIECE_BYTES, length - at))) < 0) {
+                return false;
+            }
+            piece.flip().get(bytes(), at, piece.limit());
+        }
+        return true;
+    }
+
+    public void writeTo(WritableByteChannel channel) throws IOException {
+        int length = bytes().length;
+        ByteBuffer piece = ByteBuffer.allocate(Math.min(PIECE_BYTES, length));
+        for (int at = 0; at < length; ) {
+            piece.clear().put(bytes(), at, Math.min(PIECE_BYTES, length - at));
+            at += channel.write(piece.flip());
+        }
+    }
+
+    /** Only the caller may keep the result, after the call has returned. */
+    public synchronized byte[] bytes() throws InterruptedIOException {
+        checkOpen();
+        return bytes;
+    }
+
+    private synchronized void allocate(int length) throws InterruptedIOException {
+        checkOpen();
+        bytes = new byte[length];
+    }
+
+    private void checkOpen() throws InterruptedIOException {
+        if (isClosed) {
+            throw new InterruptedIOException("nobody waits for this call any more");
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        bytes = new byte[0];
+    }
+}

@@ -1,0 +1,65 @@
+package dev.stator.archive.objects;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdDecompressCtx;
+import java.nio.ByteBuffer;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+
+/**
+ * Zstandard's contexts and an array for its output, which one thread borrows for one block. No
+ * result depends on an earlier use. The idle ones belong to the process, since their memory is
+ * native and a seal is never closed.
+ */
+final class Compressor implements AutoCloseable {
+    /** An uploader and an archivist work at a time. Each idle one takes about 1.5 MiB at most. */
+    private static final int IDLE_MAX = 2;
+
+    /** One that has grown for a larger block is not kept. */
+    private static final int KEPT_BYTES_MAX = 512 << 10;
+
+    private static final Queue<Compressor> IDLE = new ArrayBlockingQueue<>(IDLE_MAX);
+
+    private final ZstdCompressCtx compression = new ZstdCompressCtx();
+    private final ZstdDecompressCtx decompression = new ZstdDecompressCtx();
+    private byte[] packed = new byte[0];
+
+    private Compressor() {}
+
+    static Compressor borrow() {
+        Compressor idle = IDLE.poll();
+        return idle != null ? idle : new Compressor();
+    }
+
+    /** Returns the compressed bytes, which are valid until the next call. */
+    ByteBuffer compress(byte[] plain, int offset, int length, int level) {
+        int bound = (int) Zstd.compressBound(length);
+        if (packed.length < bound) {
+            packed = new byte[bound];
+        }
+        compression.setLevel(level);
+        return ByteBuffer.wrap(
+                packed, 0, compression.compressByteArray(packed, 0, bound, plain, offset, length));
+    }
+
+    /** Returns the length of the content, or throws a {@code ZstdException}. */
+    int decompress(ByteBuffer from, byte[] to) {
+        return decompression.decompressByteArray(
+                to,
+                0,
+                to.length,
+                from.array(),
+                from.arrayOffset() + from.position(),
+                from.remaining());
+    }
+
+    /** Gives it back. */
+    @Override
+    public void close() {
+        if (packed.length > KEPT_BYTES_MAX || !IDLE.offer(this)) {
+            compression.close();
+            decompression.close();
+        }
+    }
+}

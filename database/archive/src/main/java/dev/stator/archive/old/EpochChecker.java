@@ -1,0 +1,362 @@
+package dev.stator.archive.old;
+
+import dev.stator.archive.compaction.UnreadableObjects;
+import dev.stator.archive.manifest.Losses;
+import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.manifest.TableHistory;
+import dev.stator.archive.objects.MissingPlaceException;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.controlplane.autoadmin.context.EpochCheck;
+import dev.stator.controlplane.autoadmin.context.EpochCheck.Contents;
+import dev.stator.controlplane.autoadmin.context.EpochCheck.Order;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment.Pin;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one epoch that the cluster does not write, in rounds. A round has these stages:
+ *
+ * <pre>
+ * search    lists the manifests in each place. It ends the round if they are as before, and all was sound
+ * manifest  reads the manifest alone, if nothing is known yet
+ * parts     reads the parts that were not found sound since the last demand, or in the last day
+ * </pre>
+ *
+ * One thread calls {@link #step}; any thread orders, and asks for the result.
+ */
+final class EpochChecker implements AutoCloseable {
+    static final long ROUND_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+    /** The pause while something is lost, or a store fails. */
+    static final long RETRY_MICROS = TimeUnit.SECONDS.toMicros(3);
+
+    static final long PERIOD_MICROS = TimeUnit.DAYS.toMicros(1);
+
+    /** So many rounds in a row must fail, and so many searches find nothing, before it is told. */
+    private static final int ATTEMPTS = 3;
+
+    /** While something is lost, a pause is so many times as long as the round before it. */
+    private static final int PAUSE_FACTOR = 10;
+
+    /**
+     * @param cluster the own one
+     * @param clock the wall clock in microseconds
+     */
+    record Setup(Place.Opener places, String cluster, long memoryBytes, LongSupplier clock) {
+        OldArchive open(Place place, OldEpoch old) {
+            return new OldArchive(
+                    old.cluster().equals(cluster) ? EpochFolder.of(place, old) : place,
+                    old,
+                    memoryBytes);
+        }
+    }
+
+    private record Wanted(Order order, long demand) {}
+
+    private record Located(OldEpoch where, long manifest) {}
+
+    private final Setup setup;
+    private final Set<String> sound = new HashSet<>();
+    private Predicate<String> wasSound = sound::contains;
+    private Consumer<String> onSound = sound::add;
+    private volatile Wanted wanted;
+    private volatile EpochCheck result = EpochCheck.NONE;
+    private volatile Set<String> unreadable = Set.of();
+    private Wanted begun;
+    private Optional<Located> located = Optional.empty();
+    private long demandRead;
+    private long manifestRead;
+
+    /** The place of the last rounds, which knows for how long a part has been unreadable. */
+    private @Nullable Place watched;
+
+    private @Nullable OldArchive archive;
+    private boolean readsParts;
+    private boolean isSound;
+    private int failures;
+    private long soundSinceMicros;
+    private long beganMicros;
+    private long endedMicros;
+    private long pauseMicros;
+
+    EpochChecker(Setup setup, Order order, long demand) {
+        this.setup = setup;
+        wanted = new Wanted(order, demand);
+        begun = wanted;
+    }
+
+    /** See {@link OldArchive#resumeCheck}. */
+    void resumeCheck(Predicate<String> earlier, Consumer<String> found) {
+        wasSound = wasSound.or(earlier);
+        onSound = onSound.andThen(found);
+    }
+
+    /** Returns whether that is news. */
+    boolean order(Order order, long demand) {
+        Wanted before = wanted;
+        wanted = new Wanted(order, demand);
+        return !wanted.equals(before);
+    }
+
+    EpochCheck result() {
+        return result;
+    }
+
+    /**
+     * Returns whether the last whole check has counted the object as damaged for its failed reads.
+     */
+    boolean isUnreadable(OldEpoch old, String name) {
+        return unreadable.contains(name)
+                && result.found().filter(found -> found.where().equals(old)).isPresent();
+    }
+
+    boolean isReading() {
+        return archive != null;
+    }
+
+    boolean isDue() {
+        return archive != null
+                || !wanted.equals(begun)
+                || Math.abs(setup.clock().getAsLong() - endedMicros) >= pauseMicros;
+    }
+
+    void step() throws IOException {
+        try {
+            if (archive == null) {
+                begin();
+            } else if (archive.isCurrent()) {
+                finish(archive.view().orElseThrow());
+            } else {
+                int soundBefore = sound.size();
+                archive.step(setup.clock().getAsLong());
+                if (sound.size() > soundBefore) {
+                    failures = 0;
+                    result = new EpochCheck(result.contents(), "", result.demandServed());
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            isSound = false;
+            if (++failures >= ATTEMPTS) {
+                result =
+                        new EpochCheck(
+                                result.contents(),
+                                "the folder %s cannot be read: %s"
+                                        .formatted(
+                                                folder(),
+                                                Objects.requireNonNullElse(
+                                                        e.getMessage(), e.toString())),
+                                result.demandServed());
+            }
+            pause(failures < ATTEMPTS ? 0 : RETRY_MICROS);
+        }
+    }
+
+    private String cluster() {
+        String named = begun.order().id().cluster();
+        return named.isEmpty() ? setup.cluster() : named;
+    }
+
+    private String folder() {
+        return cluster() + "/" + Epoch.digits(begun.order().id().epoch());
+    }
+
+    private void begin() throws IOException {
+        Wanted before = begun;
+        begun = wanted;
+        beganMicros = setup.clock().getAsLong();
+        Optional<Located> last = located;
+        Optional<Located> next = search();
+        for (int i = 1; i < ATTEMPTS && next.isEmpty(); i++) {
+            next = search();
+        }
+        if (!next.map(Located::where).equals(last.map(Located::where))
+                || demandRead != begun.demand()
+                || Math.abs(beganMicros - soundSinceMicros) >= PERIOD_MICROS) {
+            sound.clear();
+            soundSinceMicros = beganMicros;
+            demandRead = begun.demand();
+            isSound = false;
+        }
+        located = next;
+        if (next.isEmpty()) {
+            end(
+                    new EpochCheck.Missing(
+                            "the folder %s is not in %s"
+                                    .formatted(
+                                            folder(), String.join(" or ", begun.order().places()))),
+                    false);
+        } else if (isSound && next.equals(last) && begun.equals(before)) {
+            pause(ROUND_MICROS);
+        } else {
+            open(next.get().where());
+        }
+    }
+
+    /** A place that does not answer may have the epoch, or a later state of it. */
+    private Optional<Located> search() throws IOException {
+        Order order = begun.order();
+        Optional<Located> best = Optional.empty();
+        IOException failure = null;
+        for (String place : order.places()) {
+            OldEpoch where = new OldEpoch(place, cluster(), order.id().epoch());
+            try {
+                long latest = latestManifest(where);
+                if (latest > best.map(Located::manifest).orElse(0L)) {
+                    best = Optional.of(new Located(where, latest));
+                }
+                if (order.manifest() > 0 && latest >= order.manifest()) {
+                    return best;
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null && (best.isEmpty() || order.manifest() > 0)) {
+            throw failure;
+        }
+        return best;
+    }
+
+    /** Returns zero if the place has none, or does not exist. */
+    private long latestManifest(OldEpoch where) throws IOException {
+        Place place;
+        try {
+            place = setup.places().open(where.place());
+        } catch (IOException _) {
+            return 0;
+        }
+        try {
+            List<Long> numbers =
+                    new Manifests(place.epoch(where.cluster(), where.epoch())).numbersAbove(0);
+            return numbers.isEmpty() ? 0 : numbers.getLast();
+        } catch (MissingPlaceException _) {
+            return 0;
+        }
+    }
+
+    private void open(OldEpoch where) throws IOException {
+        if (watched == null || !watched.name().equals(where.place())) {
+            Place plain = setup.places().open(where.place());
+            watched =
+                    new Place(
+                            where.place(),
+                            new UnreadableObjects(
+                                    plain.epoch(where.cluster(), where.epoch()), setup.clock()),
+                            plain.seal());
+        }
+        Place.Latest latest = EpochFolder.of(watched, where).epochsOf(where.cluster()).getFirst();
+        if (latest.manifest().isEmpty()) {
+            end(
+                    new EpochCheck.Missing(
+                            String.valueOf(Place.withoutManifest(latest).getMessage())),
+                    false);
+            return;
+        }
+        readsParts = result.contents().isPresent();
+        manifestRead = latest.manifest().get().head().number();
+        archive = setup.open(watched, where);
+        archive.resumeCheck(wasSound, onSound);
+        archive.readAgain(readsParts);
+    }
+
+    private void finish(OldArchive.View view) throws IOException {
+        Map<TableId, Window> windows = new TreeMap<>();
+        List<Loss> losses = new ArrayList<>();
+        Map<Pin, String> known = new HashMap<>();
+        String here = "the folder %s in %s".formatted(folder(), view.old().place());
+        for (TableHistory table : view.manifest().tables()) {
+            Optional<Window> window = table.window(0);
+            window.ifPresent(found -> windows.put(table.id(), found));
+            Losses lost = new Losses(view.manifest(), table);
+            losses.addAll(lost.ofWindow(0));
+            if (manifestRead < begun.order().manifest() && window.isPresent()) {
+                losses.add(
+                        new Loss(
+                                table.id(),
+                                window.get().latestMicros() + 1,
+                                Long.MAX_VALUE,
+                                here + " lacks its latest manifests"));
+            }
+            lost.ofPins().forEach((micros, cause) -> known.put(new Pin(table.id(), micros), cause));
+            table.wholePins().forEach(micros -> known.put(new Pin(table.id(), micros), ""));
+        }
+        Map<Pin, String> pins = new LinkedHashMap<>();
+        Set<Pin> absentPins = new LinkedHashSet<>();
+        for (Pin pin : begun.order().pins()) {
+            Window window = windows.get(pin.table());
+            String cause = window != null && window.contains(pin.micros()) ? "" : known.get(pin);
+            if (cause == null) {
+                absentPins.add(pin);
+            }
+            pins.put(pin, cause == null ? here + " lacks that point in time" : cause);
+        }
+        var manifest =
+                new ArchiveStatus.Manifest(
+                        manifestRead, view.writtenMillis(), 0, 0, view.manifest().folded());
+        Contents found =
+                new EpochCheck.Found(
+                        view.old(),
+                        readsParts,
+                        manifest,
+                        windows,
+                        losses,
+                        pins,
+                        absentPins,
+                        view.manifest().sharing().ends());
+        if (readsParts) {
+            end(found, losses.isEmpty() && pins.values().stream().allMatch(String::isEmpty));
+        } else {
+            result = new EpochCheck(Optional.of(found), "", 0);
+            pause(0);
+        }
+    }
+
+    private void end(Contents contents, boolean isWhole) throws IOException {
+        if (watched != null && watched.store() instanceof UnreadableObjects objects) {
+            unreadable = objects.names();
+        }
+        result = new EpochCheck(Optional.of(contents), "", begun.demand());
+        isSound = isWhole;
+        failures = 0;
+        pause(
+                isWhole
+                        ? ROUND_MICROS
+                        : Math.clamp(
+                                PAUSE_FACTOR * (setup.clock().getAsLong() - beganMicros),
+                                RETRY_MICROS,
+                                ROUND_MICROS));
+    }
+
+    private void pause(long micros) throws IOException {
+        endedMicros = setup.clock().getAsLong();
+        pauseMicros = micros;
+        close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (OldArchive _ = archive) {
+            archive = null;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.stator.archive.old;
+
+import dev.stator.controlplane.autoadmin.context.EpochCheck;
+import dev.stator.model.table.OldEpoch;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Checks the epochs that backups and windows need beside the present one. It reads the parts of one
+ * epoch at a time. One thread calls {@link #step}, which may block, and one gives the orders.
+ */
+public final class EpochChecks implements AutoCloseable {
+    private static final long PAUSE_MILLIS = 500;
+    private static final long IDLE_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+    private final EpochChecker.Setup setup;
+    private final Runnable wake;
+    private volatile Map<EpochCheck.Id, EpochChecker> checkers = Map.of();
+
+    /** The checkers that the stepping thread knows; the one that has waited longest is first. */
+    private final SequencedSet<EpochChecker> turns = new LinkedHashSet<>();
+
+    EpochChecks(EpochChecker.Setup setup, Runnable wake) {
+        this.setup = setup;
+        this.wake = wake;
+    }
+
+    /** See {@link dev.stator.controlplane.autoadmin.context.OldArchivePort#check}. */
+    Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand) {
+        Map<EpochCheck.Id, EpochChecker> next = new LinkedHashMap<>();
+        Map<EpochCheck.Id, EpochCheck> results = new LinkedHashMap<>();
+        boolean hasNews = false;
+        for (EpochCheck.Order order : orders) {
+            EpochChecker known = checkers.get(order.id());
+            EpochChecker checker = known == null ? new EpochChecker(setup, order, demand) : known;
+            hasNews |= checker.order(order, demand) || known == null;
+            next.put(order.id(), checker);
+            results.put(order.id(), checker.result());
+        }
+        checkers = next;
+        if (hasNews) {
+            wake.run();
+        }
+        return results;
+    }
+
+    /** Returns what the last whole check of an epoch has found. */
+    Optional<EpochCheck> resultOf(OldEpoch old) {
+        return checkers.values().stream()
+                .map(EpochChecker::result)
+                .filter(result ->
+                        result.found()
+                                .filter(found -> found.where().equals(old) && found.isChecked())
+                                .isPresent())
+                .findFirst();
+    }
+
+    /** Returns the place of an epoch as its readers see it: see {@link CheckedStore}. */
+    Place placeOf(OldEpoch old) throws IOException {
+        Place place = setup.places().open(old.place());
+        Predicate<String> isUnreadable =
+                name -> checkers.values().stream().anyMatch(each -> each.isUnreadable(old, name));
+        return new Place(place.name(), new CheckedStore(place.store(), isUnreadable), place.seal());
+    }
+
+    /** Does a bounded piece of work, and returns the milliseconds until the next step. */
+    public long step() throws IOException {
+        Collection<EpochChecker> ordered = checkers.values();
+        for (EpochChecker checker : List.copyOf(turns)) {
+            if (!ordered.contains(checker)) {
+                turns.remove(checker);
+                checker.close();
+            }
+        }
+        turns.addAll(ordered);
+        // Restores wait for the first look at an epoch.
+        EpochChecker next =
+                turns.stream()
+                        .filter(EpochChecker::isDue)
+                        .min(
+                                Comparator.comparing((EpochChecker each) ->
+                                                !each.result().equals(EpochCheck.NONE))
+                                        .thenComparing(each -> !each.isReading()))
+                        .orElse(null);
+        if (next == null) {
+            return turns.isEmpty() ? IDLE_MILLIS : PAUSE_MILLIS;
+        }
+        turns.addLast(next);
+        next.step();
+        return 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (EpochChecker checker : checkers.values()) {
+            checker.close();
+        }
+    }
+}

@@ -1,0 +1,668 @@
+package dev.stator.archive.old;
+
+import dev.stator.archive.manifest.Losses;
+import dev.stator.archive.manifest.TableHistory;
+import dev.stator.archive.read.ArchiveReader;
+import dev.stator.archive.read.ArchivedItem;
+import dev.stator.archive.read.ArchivedItems;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.controlplane.autoadmin.archive.EpochHistory;
+import dev.stator.controlplane.autoadmin.archive.Verdict;
+import dev.stator.controlplane.autoadmin.context.EpochCheck;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldBackup;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldTable;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.Plan;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.controlplane.autoadmin.records.BackupRecords;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch;
+import dev.stator.controlplane.autoadmin.records.EpochRecord;
+import dev.stator.controlplane.autoadmin.records.StreamRecord;
+import dev.stator.controlplane.autoadmin.records.SystemItems;
+import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.CanaryAccount;
+import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.SystemAccount;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableIdentity;
+import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.archive.ArchiveAssignment.Pin;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.archive.ClusterRestore.Entry;
+import dev.stator.protocol.archive.ClusterRestore.State;
+import dev.stator.protocol.archive.ClusterRestore.Summary;
+import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the tables and backups of an old archive, by the records of its system group, and says
+ * which of them the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
+ */
+public final class Inventory {
+    /** A healthy cluster's archive is at most so far behind. */
+    private static final long LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
+
+    /** A plan has at most so many tables and backups. */
+    private static final int ENTRIES_MAX = 2_000_000;
+
+    private static final String BEING_CREATED = "it was still being created";
+
+    private final OldArchive.View view;
+    private final ArchiveReader reader;
+    private final Map<TableId, TableHistory> histories = new HashMap<>();
+    private final Map<EpochCheck.Id, EpochCheck> checks;
+    private @Nullable EpochHistory history;
+
+    /** The moments at which the records of the tables are known. */
+    private final Moments system;
+
+    /** The archive has nothing of what was asked for. Asking again does not help. */
+    public static final class NotInArchiveException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NotInArchiveException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * @param checks the results for {@link #orders}. A backup whose epoch has none is lost
+     */
+    public Inventory(
+            OldArchive.View view, long memoryBytes, Map<EpochCheck.Id, EpochCheck> checks) {
+        this.checks = checks;
+        this.view = view;
+        this.reader = new ArchiveReader(view.epoch(), memoryBytes);
+        view.manifest().tables().forEach(table -> histories.put(table.id(), table));
+        this.system = momentsOf(TableId.NONE);
+    }
+
+    private Moments momentsOf(TableId table) {
+        return Moments.of(
+                Optional.ofNullable(histories.get(table)).flatMap(history -> history.window(0)));
+    }
+
+    /** Returns the moments to which a table can be restored. */
+    public Moments momentsOf(TableRecord record) {
+        return momentsOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
+    }
+
+    /**
+     * Returns whether damage has taken moments from a table's window in this epoch, and no operator
+     * has accepted that.
+     */
+    public boolean isDamaged(TableRecord record) {
+        long fromMicros = promisedMicros(record);
+        return damageOf(record.id()).stream().anyMatch(loss -> loss.toMicros() >= fromMicros);
+    }
+
+    private long promisedMicros(TableRecord record) {
+        long writtenMillis = view.writtenMillis();
+        return EpochHistory.promisedMicros(record.table(), writtenMillis, writtenMillis);
+    }
+
+    /**
+     * Returns whether the cluster has promised a window of the table. The default archive takes a
+     * table only while it has point-in-time recovery or a backup, and ends when no table has.
+     */
+    public boolean isPromised(TableRecord record) {
+        return isArchived(record.id())
+                || (record.table().settings().recovery() != null && isArchived(TableId.NONE));
+    }
+
+    private boolean isArchived(TableId table) {
+        TableHistory kept = histories.get(table);
+        return kept != null && kept.retention().endedMicros() == 0;
+    }
+
+    /**
+     * Returns whether the archive has lacked a table's writes for longer than a healthy one does.
+     * That includes a table which has never got a moment.
+     */
+    public boolean isBehind(TableRecord record) {
+        if (whyClosed(record).isPresent() || record.status() == TableStatus.CREATING) {
+            return false;
+        }
+        Moments moments = momentsOf(record);
+        long reached = moments.isEmpty() ? sinceMillis(record.table()) : moments.latestMillis();
+        return reached + LAG_MILLIS_MAX < view.writtenMillis();
+    }
+
+    /**
+     * Returns when a table began to serve clients, or zero if a clock that was ahead has said so.
+     */
+    private long sinceMillis(TableDescriptor table) {
+        long millis = table.completeSinceMillis();
+        return TimeUnit.MILLISECONDS.toMicros(millis - system.latestMillis())
+                        > Dating.SHORT_JUMP_MICROS
+                ? 0
+                : millis;
+    }
+
+    /**
+     * Makes the plan of a restore. What it cannot bring back is lost, promised or not.
+     *
+     * @param atMillis empty for the latest moment that is whole
+     * @param names each a table's name or ACCOUNT/NAME; none for all
+     */
+    public Plan plan(Optional<Long> atMillis, List<String> names) throws IOException {
+        Plan plan = plan(atMillis, names, _ -> true);
+        Set<TableIdentity> restored = new HashSet<>();
+        for (Planned planned : plan.entries()) {
+            if (planned instanceof OldTable(Entry entry, TableRecord record)
+                    && entry.state() == State.READY) {
+                restored.add(record.table().identity());
+            }
+        }
+        return new Plan(
+                plan.summary(),
+                plan.entries().stream().map(each -> forRestore(each, restored)).toList());
+    }
+
+    /** A system backup that was being created stands for a table that no other entry has. */
+    private static Planned forRestore(Planned planned, Set<TableIdentity> restored) {
+        return planned instanceof OldBackup(Entry entry, Backup backup)
+                        && entry.state() == State.LEFT_OUT
+                        && backup.type() == Backup.Type.SYSTEM
+                        && backup.isCreating()
+                        && !restored.contains(backup.table().identity())
+                ? planned(
+                        backup,
+                        State.LOST,
+                        "%s; try --table %s with a --to before its deletion at about %s"
+                                .formatted(
+                                        BEING_CREATED,
+                                        entry.tableName(),
+                                        Instant.ofEpochMilli(backup.createdMillis())))
+                : planned;
+    }
+
+    /**
+     * Lists everything, as of the latest moment at which the {@link #isPromised} tables are whole.
+     */
+    public Plan promised() throws IOException {
+        return plan(Optional.empty(), List.of(), this::isPromised);
+    }
+
+    private Plan plan(Optional<Long> atMillis, List<String> names, Predicate<TableRecord> decides)
+            throws IOException {
+        if (system.isEmpty()) {
+            throw new NotInArchiveException(
+                    "the archive has no restore point of the list of tables" + causes());
+        }
+        List<TableRecord> newest = tablesAt(system.latestMillis());
+        List<TableRecord> chosen = chosen(newest, names);
+        long at = atMillis.orElseGet(() -> latestWhole(chosen.stream().filter(decides).toList()));
+        if (!system.contains(at)) {
+            throw new NotInArchiveException(
+                    "the archive does not have the point in time %s; its latest is %s%s"
+                            .formatted(
+                                    Instant.ofEpochMilli(at),
+                                    Instant.ofEpochMilli(system.latestMillis()),
+                                    causes()
+                                            + wrongClock(TableId.NONE, at)
+                                            + earlierEpochs(at, at)
+                                                    .map(note -> "; " + note)
+                                                    .collect(Collectors.joining())));
+        }
+        SortedMap<String, Planned> tables = new TreeMap<>();
+        for (TableRecord record : chosen(tablesAt(at), names)) {
+            tables.put(keyOf(record), planned(record, at));
+        }
+        for (TableRecord record : chosen) {
+            long createdMillis = record.table().identity().createdAtMillis();
+            tables.putIfAbsent(
+                    keyOf(record),
+                    planned(
+                            record,
+                            State.LEFT_OUT,
+                            "it was created after that time, at "
+                                    + Instant.ofEpochMilli(createdMillis)));
+        }
+        List<Planned> entries = new ArrayList<>(tables.values());
+        backups().stream()
+                .filter(old -> isChosen(old.backup().table(), names))
+                .forEach(entries::add);
+        checkFound(names, entries);
+        return new Plan(
+                new Summary(
+                        view.old(),
+                        at,
+                        view.writtenMillis(),
+                        damage(newest),
+                        Stream.concat(view.notes().stream(), earlierEpochs(atMillis.orElse(0L), at))
+                                .toList()),
+                entries);
+    }
+
+    /**
+     * Returns the open tables of a moment or the latest. From now on, their damage does not count.
+     */
+    public List<OldTable> tablesDespiteDamage(Optional<Long> atMillis) throws IOException {
+        histories.replaceAll((_, table) -> table.without(List.of()));
+        return chosen(tablesAt(atMillis.orElse(system.latestMillis())), List.of()).stream()
+                .filter(record -> whyClosed(record).isEmpty())
+                .map(record -> planned(record, State.READY, ""))
+                .toList();
+    }
+
+    private String wrongClock(TableId table, long millis) {
+        TableHistory history = histories.get(table);
+        return history != null && history.clocks().refuses(Moments.microsOf(millis))
+                ? "; " + ArchivedMoments.WRONG_CLOCK
+                : "";
+    }
+
+    private String causes() {
+        return view.damage().isEmpty() ? "" : ". " + String.join("; ", view.damage());
+    }
+
+    private List<Loss> damageOf(TableId table) {
+        TableHistory kept = histories.get(table);
+        return kept == null ? List.of() : new Losses(view.manifest(), kept).ofWindow(0);
+    }
+
+    private boolean endsByDamage(TableRecord record) {
+        long nextMicros = Moments.microsOf(momentsOf(record.id()).latestMillis() + 1);
+        return damageOf(record.id()).stream().anyMatch(loss -> loss.toMicros() >= nextMicros);
+    }
+
+    /** Returns what damage takes from a moment, if any does. */
+    private Optional<String> damageAt(TableId table, long micros) {
+        return Optional.ofNullable(histories.get(table))
+                .map(kept -> new Losses(view.manifest(), kept))
+                .filter(lost -> !lost.keysAt(micros).isEmpty())
+                .map(lost ->
+                        lost.causeAt(micros)
+                                + "; 'stator recover --archive' gives the other items");
+    }
+
+    /** A damaged table does not take the sound ones back in time. */
+    private long latestWhole(List<TableRecord> tables) {
+        List<TableRecord> open =
+                tables.stream().filter(record -> whyClosed(record).isEmpty()).toList();
+        List<TableRecord> sound = open.stream().filter(record -> !endsByDamage(record)).toList();
+        return system.latestWhole(
+                (sound.isEmpty() ? open : sound)
+                        .stream()
+                                .map(record ->
+                                        new Moments.Need(
+                                                sinceMillis(record.table()),
+                                                momentsOf(record.id())))
+                                .toList());
+    }
+
+    private List<TableRecord> tablesAt(long millis) throws IOException {
+        return all(
+                reader.at(TableId.NONE, SystemItems.allTables(), Moments.microsOf(millis)),
+                SystemItems::decodeTable);
+    }
+
+    /** Reads the newest records of a range, whatever moment a plan has. */
+    private <T> List<T> newest(KeyRange range, Function<Item, T> decode) throws IOException {
+        reader.refresh(TableId.NONE);
+        Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(GroupId.SYSTEM);
+        if (lsns.isEmpty() && system.isEmpty()) {
+            throw new NotInArchiveException(
+                    "the archive has no restore point of the list of tables and backups"
+                            + causes());
+        }
+        return all(
+                lsns.isPresent()
+                        ? reader.atLsn(GroupId.SYSTEM, range, lsns.get().reached())
+                        : reader.at(TableId.NONE, range, Moments.microsOf(system.latestMillis())),
+                decode);
+    }
+
+    private EpochHistory history() throws IOException {
+        if (history == null) {
+            long epoch = view.old().epoch();
+            List<EarlierEpoch> earlier =
+                    newest(
+                                    new KeyRange(EpochRecord.KEY, EpochRecord.KEY.next()),
+                                    EpochRecord::decode)
+                            .stream()
+                            .flatMap(record -> record.earlier().stream())
+                            .takeWhile(each -> each.epoch() != epoch)
+                            .toList();
+            history =
+                    new EpochHistory(
+                            EpochRecord.NONE
+                                    .begunBy(epoch, view.manifest().beganMicros() / 1_000, "")
+                                    .with(EarlierEpoch.Seen.NEVER, earlier),
+                            List.of(view.old().place()),
+                            checks);
+        }
+        return history;
+    }
+
+    /** Returns the other epochs that the windows need, and the backups of the named tables. */
+    public List<EpochCheck.Order> orders(List<String> names) throws IOException {
+        return history()
+                .orders(
+                        newest(BackupRecords.RANGE, BackupRecords::decode).stream()
+                                .filter(backup -> isChosen(backup.table(), names))
+                                .flatMap(backup -> backup.moment().stream())
+                                .toList(),
+                        view.writtenMillis());
+    }
+
+    /** Names the earlier epochs that have some of these moments. */
+    private Stream<String> earlierEpochs(long fromMillis, long toMillis) throws IOException {
+        return history().record().earlier().stream()
+                .filter(each ->
+                        !each.hasExpired(view.writtenMillis())
+                                && each.sinceMillis() <= toMillis
+                                && Moments.microsOf(Math.max(fromMillis, each.sinceMillis()))
+                                        <= each.untilMicros())
+                .map(each ->
+                        "the restore points from %s to %s were archived in %s, with --epoch %s"
+                                .formatted(
+                                        Instant.ofEpochMilli(each.sinceMillis()),
+                                        Instant.ofEpochMilli(
+                                                TimeUnit.MICROSECONDS.toMillis(each.untilMicros())),
+                                        each.seen().place(),
+                                        Epoch.digits(each.epoch())));
+    }
+
+    /**
+     * Returns the moments that earlier epochs have lost of a table's window, or that were not read.
+     */
+    public List<Loss> lossesOf(TableRecord record) throws IOException {
+        // Unlike a cluster, a single look cannot wait for a store.
+        Map<EpochCheck.Id, EpochCheck> ended = new HashMap<>(checks);
+        ended.replaceAll((_, check) -> check.isComplete() ? check : check.asMissing());
+        EpochHistory all = new EpochHistory(history().record(), history().places(), ended);
+        Optional<Window> present =
+                Optional.ofNullable(histories.get(record.id())).flatMap(table -> table.window(0));
+        long fromMicros = promisedMicros(record);
+        return all.record().earlier().stream()
+                .flatMap(earlier -> all.losses(earlier, record.id(), present, fromMicros).stream())
+                .toList();
+    }
+
+    /**
+     * Returns why earlier epochs could not be read, unless an operator has accepted a loss there.
+     */
+    public List<String> unreadEpochs() throws IOException {
+        return history().record().earlier().stream()
+                .filter(earlier -> earlier.damage().accepted().isEmpty())
+                .flatMap(earlier ->
+                        Stream.ofNullable(checks.get(new EpochCheck.Id("", earlier.epoch()))))
+                .map(EpochCheck::error)
+                .filter(error -> !error.isEmpty())
+                .toList();
+    }
+
+    /**
+     * Returns the backups by their newest records. The archive has the record with its moment
+     * before a backup is called available.
+     */
+    public List<OldBackup> backups() throws IOException {
+        Set<Pin> whole = new HashSet<>();
+        histories
+                .values()
+                .forEach(table ->
+                        table.wholePins()
+                                .forEach(micros -> whole.add(new Pin(table.id(), micros))));
+        List<OldBackup> backups = new ArrayList<>();
+        for (Backup backup : newest(BackupRecords.RANGE, BackupRecords::decode)) {
+            if (!backup.isGone()) {
+                backups.add(planned(backup, whole));
+            }
+        }
+        return backups;
+    }
+
+    private OldBackup planned(Backup backup, Set<Pin> whole) throws IOException {
+        TableMoment moment = backup.moment().orElse(null);
+        if (moment == null) {
+            return backup.state() instanceof Backup.Lost lost
+                    ? planned(backup, State.LOST, lost.cause())
+                    : planned(backup, State.LEFT_OUT, BEING_CREATED);
+        }
+        OldEpoch here = view.old();
+        EpochCheck check = history().checkOf(moment);
+        OldEpoch place =
+                check.found()
+                        .map(EpochCheck.Found::where)
+                        .or(moment::old)
+                        .orElse(new OldEpoch(here.place(), here.cluster(), moment.epoch()));
+        Backup adopted =
+                backup.in(
+                        new Backup.Available(
+                                TableMoment.of(place, moment.table(), moment.atMicros())));
+        Pin pin = new Pin(moment.table(), moment.atMicros());
+        if (place.equals(here) && whole.contains(pin)) {
+            return planned(adopted, State.READY, "");
+        }
+        // The record that calls it available may not have reached the archive. So a backup is
+        // left out as being created only where no damage can explain that its moment is missing.
+        if (!place.equals(here)) {
+            return switch (history().verdict(moment)) {
+                case Verdict.Whole _ ->
+                        planned(
+                                adopted,
+                                State.READY,
+                                "it is stored in %s, cluster %s, epoch %s"
+                                        .formatted(
+                                                place.place(),
+                                                place.cluster(),
+                                                Epoch.digits(place.epoch())));
+                case Verdict.Lost _
+                        when backup.isCreating()
+                                && check.found()
+                                        .filter(found -> found.absentPins().contains(pin))
+                                        .isPresent()
+                                && check.found().orElseThrow().losses().isEmpty() ->
+                        planned(backup, State.LEFT_OUT, BEING_CREATED);
+                case Verdict.Lost(String cause) -> planned(adopted, State.LOST, cause);
+                case Verdict.Unchecked _ ->
+                        planned(
+                                adopted,
+                                State.LOST,
+                                check.error().isEmpty()
+                                        ? "it was not read; try again"
+                                        : check.error());
+            };
+        }
+        Optional<String> damage = damageAt(moment.table(), moment.atMicros());
+        if (backup.isCreating() && damage.isEmpty() && view.damage().isEmpty()) {
+            return planned(backup, State.LEFT_OUT, BEING_CREATED);
+        }
+        TableHistory history = histories.get(moment.table());
+        // A deleted backup loses its pin before the archive hears that its record is gone.
+        boolean isDeleted =
+                !backup.isLost()
+                        && view.damage().isEmpty()
+                        && (history == null || !history.pins().contains(moment.atMicros()));
+        return isDeleted
+                ? planned(adopted, State.LEFT_OUT, "it was being deleted")
+                : planned(
+                        adopted, State.LOST, damage.orElse("the archive lacks some of its items"));
+    }
+
+    private static OldBackup planned(Backup backup, State state, String detail) {
+        Backup.Key key = backup.key();
+        long atMillis =
+                backup.moment()
+                        .map(moment -> TimeUnit.MICROSECONDS.toMillis(moment.atMicros()))
+                        .orElse(0L);
+        return new OldBackup(
+                new Entry(
+                        key.path(),
+                        key.accountId(),
+                        key.tableName(),
+                        Optional.of(backup.name()),
+                        atMillis,
+                        state,
+                        Stream.concat(Stream.of(detail), backup.shortfall().stream())
+                                .filter(text -> !text.isEmpty())
+                                .collect(Collectors.joining("; "))),
+                backup);
+    }
+
+    private static <T> List<T> all(ArchivedItems items, Function<Item, T> decode)
+            throws IOException {
+        List<T> records = new ArrayList<>();
+        for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            if (records.size() == ENTRIES_MAX) {
+                throw new NotInArchiveException(
+                        "the archive lists more than " + ENTRIES_MAX + " tables or backups");
+            }
+            try {
+                records.add(decode.apply(StoredItem.parse(item.item().unsafeArray()).item()));
+            } catch (MalformedEncodingException e) {
+                throw new NotInArchiveException(
+                        "this release cannot read a record of the old cluster: " + e.getMessage());
+            }
+        }
+        return records;
+    }
+
+    private static List<TableRecord> chosen(List<TableRecord> tables, List<String> names) {
+        return tables.stream().filter(record -> isChosen(record.table(), names)).toList();
+    }
+
+    private static boolean isChosen(TableDescriptor table, List<String> names) {
+        // At any moment each transaction is whole or absent, so a new cluster needs no old ledger.
+        return !table.accountId().equals(SystemAccount.ID)
+                && !CanaryAccount.owns(table)
+                && (names.isEmpty()
+                        || names.contains(table.name())
+                        || names.contains(SystemItems.sortKey(table.accountId(), table.name())));
+    }
+
+    private static void checkFound(List<String> names, List<Planned> entries)
+            throws NotInArchiveException {
+        Set<String> missing = new TreeSet<>(names);
+        for (Planned planned : entries) {
+            missing.remove(planned.entry().tableName());
+            missing.remove(
+                    SystemItems.sortKey(planned.entry().accountId(), planned.entry().tableName()));
+        }
+        if (!missing.isEmpty()) {
+            throw new NotInArchiveException(
+                    "the archive has no table %s at that time. A deleted table needs a time before its deletion"
+                            .formatted(String.join(", ", missing)));
+        }
+    }
+
+    private static String keyOf(TableRecord record) {
+        return SystemItems.sortKey(record.table().accountId(), record.table().name());
+    }
+
+    private static Optional<String> whyClosed(TableRecord record) {
+        if (record.status() == TableStatus.DELETING) {
+            return Optional.of("it was being deleted");
+        }
+        if (record.table().isNewReplica()) {
+            return Optional.of("it was a new replica, and had only some of the items");
+        }
+        return record.table().isRestoring()
+                ? Optional.of("a restore or an import was still filling it")
+                : Optional.empty();
+    }
+
+    private Planned planned(TableRecord record, long atMillis) {
+        Optional<String> closed = whyClosed(record);
+        if (closed.isPresent()) {
+            return planned(record, State.LEFT_OUT, closed.get());
+        }
+        if (momentsOf(record.id()).contains(atMillis)) {
+            return planned(record, State.READY, leftBehind(record));
+        }
+        if (record.status() == TableStatus.CREATING) {
+            return planned(record, State.LEFT_OUT, BEING_CREATED);
+        }
+        return planned(
+                record,
+                State.LOST,
+                histories.containsKey(record.id())
+                        ? "the archive has of it: "
+                                + momentsOf(record)
+                                + damageAt(record.id(), Moments.microsOf(atMillis))
+                                        .map(cause -> "; " + cause)
+                                        .orElse("")
+                                + wrongClock(record.id(), atMillis)
+                        : "it was not archived");
+    }
+
+    /** Names what an operator must set up again for a table. No archive has the triggers. */
+    private static String leftBehind(TableRecord record) {
+        List<String> parts = new ArrayList<>();
+        StreamRecord stream = record.latestStream();
+        if (stream != null && stream.settings().enabled()) {
+            parts.add("any triggers");
+        }
+        GlobalTable global = record.table().settings().global();
+        if (global != null) {
+            global.replicas().stream()
+                    .filter(replica -> !replica.region().equals(global.region()))
+                    .forEach(replica -> parts.add("its replica in " + replica.region()));
+        }
+        return parts.isEmpty() ? "" : "without " + String.join(", ", parts);
+    }
+
+    private OldTable planned(TableRecord record, State state, String detail) {
+        TableDescriptor table = record.table();
+        return new OldTable(
+                new Entry(
+                        keyOf(record),
+                        table.accountId(),
+                        table.name(),
+                        Optional.empty(),
+                        momentsOf(record).latestMillis(),
+                        state,
+                        detail),
+                record);
+    }
+
+    /** Damage may have taken the records of the last tables, which the plan then cannot name. */
+    private List<String> damage(List<TableRecord> newest) {
+        List<String> damage = new ArrayList<>(view.damage());
+        Set<TableId> named = new HashSet<>();
+        for (TableRecord record : newest) {
+            named.add(record.id());
+            // Log objects have the entries of a global index as those of a table.
+            record.table().schema().globalIndexes().forEach(it -> named.add(it.placement().id()));
+        }
+        long nameless =
+                histories.values().stream()
+                        .filter(table -> Place.isLiveTable(table) && !named.contains(table.id()))
+                        .count();
+        if (nameless > 0 && !damage.isEmpty()) {
+            damage.add(
+                    "tables that were created after %s, and whose names are lost: %d"
+                            .formatted(Instant.ofEpochMilli(system.latestMillis()), nameless));
+        }
+        return damage;
+    }
+}

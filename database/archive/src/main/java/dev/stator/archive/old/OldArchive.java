@@ -1,0 +1,454 @@
+package dev.stator.archive.old;
+
+import dev.stator.archive.compaction.LastFold;
+import dev.stator.archive.log.LogObjectName;
+import dev.stator.archive.manifest.Finding;
+import dev.stator.archive.manifest.Losses;
+import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.manifest.Sharing;
+import dev.stator.archive.manifest.TableHistory;
+import dev.stator.archive.objects.DamagedObjectException;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.archive.sortedrun.Damage;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.archive.sortedrun.Layer;
+import dev.stator.archive.sortedrun.PartCheck;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
+import dev.stator.protocol.archive.ArchivedMoments;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One epoch of an old archive, brought to the last state that its objects allow. It goes through
+ * these stages, a bounded step at a time:
+ *
+ * <pre>
+ * load    reads the latest manifest that is sound
+ * check   reads the parts that may be bad, or all if that is asked for
+ * fold    notes the damage, folds the remaining log objects, and publishes a {@link View}
+ * </pre>
+ *
+ * The cluster may still run, and delete what it has merged or folded. So a bad object sends it back
+ * to the load, and counts only if the latest manifest still needs it. One thread calls {@link
+ * #step} and {@link #readAgain}; any thread calls the rest.
+ */
+public final class OldArchive implements AutoCloseable {
+    /** After so many folds that a running archivist has overtaken, its manifest alone is used. */
+    private static final int FOLDS_MAX = 3;
+
+    private static final int MIB_SHIFT = 20;
+
+    /**
+     * What can be read. An earlier view stays readable while the next is made.
+     *
+     * @param epoch has the manifest, and is read as any other
+     * @param writtenMillis when the old cluster published its last sound manifest
+     * @param damage what is wrong, in sentences
+     */
+    public record View(
+            OldEpoch old,
+            Epoch epoch,
+            Manifest manifest,
+            long writtenMillis,
+            List<String> damage,
+            List<String> notes) {}
+
+    private final Place place;
+    private final OldEpoch old;
+    private final Epoch stored;
+    private final Overlay overlay;
+    private final Epoch epoch;
+    private final long memoryBytes;
+
+    /** The objects that readers have found missing or altered, and that are not checked since. */
+    private final Set<String> suspects = new ConcurrentSkipListSet<>();
+
+    /** How often readers have found each object so. */
+    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
+    /** What the checks have found, by the name of the part. */
+    private final Map<String, Optional<Damage>> checked = new HashMap<>();
+
+    private final Deque<Unchecked> unchecked = new ArrayDeque<>();
+    private Predicate<String> wasSound = _ -> false;
+    private Consumer<String> onSound = _ -> {};
+    private boolean checks;
+    private boolean hasMetDamage;
+    private long checkedBytes;
+    private long uncheckedBytes;
+    private int folds;
+    private long number;
+
+    private Manifest published = Manifest.NONE;
+    private List<String> manifestDamage = List.of();
+    private List<Place.Latest> others = List.of();
+    private @Nullable LastFold fold;
+
+    private volatile boolean mustLoad = true;
+    private volatile boolean isCurrent;
+    private volatile String progress = "reading the manifest";
+    private volatile @Nullable View view;
+
+    private record Unchecked(Layer layer, int index) {}
+
+    /**
+     * @param memoryBytes what it holds, roughly
+     */
+    public OldArchive(Place place, OldEpoch old, long memoryBytes) {
+        this.place = place;
+        this.old = old;
+        this.memoryBytes = memoryBytes;
+        stored = place.epoch(old.cluster(), old.epoch());
+        overlay = new Overlay(place.store(), new Manifests(stored).prefix(), memoryBytes / 4);
+        epoch = new Epoch(overlay, place.seal(), old.cluster(), old.epoch());
+    }
+
+    /**
+     * Lets the check go on from that of an earlier process.
+     *
+     * @param earlier whether the part of this name was found sound, and is not read again
+     * @param found takes the name of each part that is found sound
+     */
+    public void resumeCheck(Predicate<String> earlier, Consumer<String> found) {
+        wasSound = earlier;
+        onSound = found;
+    }
+
+    /** Forgets what was read, since the archive may have changed. */
+    public void readAgain(boolean checksParts) {
+        checks = checksParts;
+        checked.clear();
+        suspects.clear();
+        failures.clear();
+        checkedBytes = 0;
+        folds = 0;
+        mustLoad = true;
+    }
+
+    /**
+     * Takes a reader's failure, and returns whether it is about a missing or altered object that is
+     * worth another check. The next view then knows of its damage.
+     */
+    public boolean met(IOException failure) {
+        String name =
+                switch (failure) {
+                    case MissingObjectException missing -> missing.name();
+                    case DamagedObjectException damaged -> damaged.name();
+                    default -> null;
+                };
+        if (name == null) {
+            return false;
+        }
+        String part = name.replace(Epoch.COPY, "");
+        if (isCurrent() && failures.merge(part, 1, Integer::sum) > Epoch.READS) {
+            return false;
+        }
+        if (isCurrent()) {
+            suspects.add(part);
+            mustLoad = true;
+        }
+        return true;
+    }
+
+    /** Checks the parts again that readers have found bad, since they may be back. */
+    void recheck() {
+        if (isCurrent() && suspects.addAll(failures.keySet())) {
+            mustLoad = true;
+        }
+    }
+
+    /** Returns the last view, also if another is on its way. */
+    public Optional<View> view() {
+        return Optional.ofNullable(view);
+    }
+
+    /** Returns whether the view has all that is known. */
+    public boolean isCurrent() {
+        return isCurrent && !mustLoad;
+    }
+
+    /** Returns what the steps do at present, in words. */
+    public String progress() {
+        return progress;
+    }
+
+    long reads() {
+        return overlay.reads();
+    }
+
+    /**
+     * Does the next piece of work, unless the view is current.
+     *
+     * @param nowMicros the wall clock
+     * @throws IOException if the store does not answer or a key is missing; it can be repeated
+     */
+    public void step(long nowMicros) throws IOException {
+        if (mustLoad) {
+            load();
+        } else if (!unchecked.isEmpty()) {
+            checkNextPart();
+        } else if (fold == null && !isCurrent) {
+            fold = beginFold(nowMicros);
+        } else if (fold != null && !fold.step()) {
+            LastFold done = fold;
+            fold = null;
+            finish(done);
+        }
+    }
+
+    private void load() throws IOException {
+        isCurrent = false;
+        fold = null;
+        List<Place.Latest> epochs = place.epochsOf(old.cluster());
+        Place.Latest own =
+                epochs.stream()
+                        .filter(each -> each.epoch().number() == old.epoch())
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new IOException(
+                                        place.name() + " has no folder " + stored.prefix()));
+        published = own.manifest().orElseThrow(() -> Place.withoutManifest(own));
+        manifestDamage = own.damage();
+        others = epochs.stream().filter(each -> !each.equals(own)).toList();
+        unchecked.clear();
+        uncheckedBytes = 0;
+        for (Layer layer : published.layers()) {
+            for (int i = 0; i < layer.parts().size(); i++) {
+                Layer.Part part = layer.parts().get(i);
+                String name = stored.nameOf(layer.id(), part.number());
+                if (suspects.contains(name)
+                        || (!checked.containsKey(name) && (checks || part.damage().isPresent()))) {
+                    unchecked.add(new Unchecked(layer, i));
+                    uncheckedBytes += part.sizeBytes();
+                }
+            }
+        }
+        mustLoad = false;
+    }
+
+    private void checkNextPart() throws IOException {
+        Unchecked next = unchecked.getFirst();
+        progress =
+                "checking the objects: %d of %d MiB"
+                        .formatted(
+                                checkedBytes >> MIB_SHIFT,
+                                (checkedBytes + uncheckedBytes) >> MIB_SHIFT);
+        Layer.Part part = next.layer().parts().get(next.index());
+        String name = stored.nameOf(next.layer().id(), part.number());
+        Optional<Damage> damage = Optional.empty();
+        if (checks && part.damage().isPresent()) {
+            PartCheck.checkKey(stored, next.layer(), next.index());
+        }
+        if (suspects.contains(name) || part.damage().isPresent() || !wasSound.test(name)) {
+            damage = PartCheck.damageOf(stored, next.layer(), next.index());
+            if (damage.isEmpty()) {
+                onSound.accept(name);
+            }
+        }
+        hasMetDamage |= damage.isPresent() && part.damage().isEmpty();
+        unchecked.removeFirst();
+        if (hasMetDamage && unchecked.isEmpty()) {
+            hasMetDamage = false;
+            mustLoad = true;
+        }
+        suspects.remove(name);
+        checked.put(name, damage);
+        checkedBytes += part.sizeBytes();
+        uncheckedBytes -= part.sizeBytes();
+    }
+
+    private LastFold beginFold(long nowMicros) {
+        progress = "applying the last log objects";
+        // Each fold has a number of its own, so that no name of a layer is used twice.
+        number = Math.max(number, published.head().number()) + 1;
+        Manifest.Head head = new Manifest.Head(Manifest.VERSION, number, 0, nowMicros, 0, 0);
+        LastFold begun = new LastFold(epoch, published, head, memoryBytes, this::belongs);
+        for (Layer layer : published.layers()) {
+            for (int i = 0; i < layer.parts().size(); i++) {
+                Layer.Part part = layer.parts().get(i);
+                begun.checked(
+                        layer.id(),
+                        i,
+                        checked.getOrDefault(
+                                stored.nameOf(layer.id(), part.number()), part.damage()));
+            }
+        }
+        return begun;
+    }
+
+    /**
+     * Log objects name no epoch. Where the cluster has had several, a run counts only if this one
+     * alone has folded some of it: another history has used the same LSNs for other entries.
+     */
+    private boolean belongs(LogObjectName name) {
+        return folds < FOLDS_MAX
+                && (others.isEmpty()
+                        || (knows(published, name)
+                                && others.stream()
+                                        .flatMap(other -> other.manifest().stream())
+                                        .noneMatch(other -> knows(other, name))));
+    }
+
+    private static boolean knows(Manifest manifest, LogObjectName name) {
+        return manifest.folded().stream()
+                .filter(node -> node.node().equals(name.node()))
+                .flatMap(node -> node.runs().stream())
+                .anyMatch(run -> run.run() == name.run());
+    }
+
+    private void finish(LastFold done) throws IOException {
+        Manifest manifest = done.finish();
+        List<Finding> findings =
+                manifest.findings().stream()
+                        .filter(finding ->
+                                finding.isOpen()
+                                        || (isNew(finding) && finding.kind() != Kind.LATE_WRITE))
+                        .toList();
+        boolean mayBeOvertaken =
+                folds < FOLDS_MAX && done.unfolded() > 0 && findings.stream().anyMatch(this::isNew);
+        if (mayBeOvertaken
+                && new Manifests(stored).numbersAbove(published.head().number()).size()
+                        > manifestDamage.size()) {
+            folds++;
+            mustLoad = true;
+            return;
+        }
+        List<String> damage = new ArrayList<>(manifestDamage);
+        if (checks) {
+            checkManifest(published.head().number()).ifPresent(damage::add);
+        }
+        List<String> notes = notes(done, damage);
+        clockGaps(manifest).ifPresent(notes::add);
+        var _ = new Manifests(epoch).publish(manifest);
+        findings.forEach(finding -> damage.add(finding.detail()));
+        for (TableHistory table : manifest.tables()) {
+            new Losses(manifest, table)
+                    .ofPeriod(published.head()).stream()
+                            .map(ArchivedMoments.Loss::cause)
+                            .filter(cause -> damage.stream().noneMatch(cause::startsWith))
+                            .forEach(damage::add);
+        }
+        for (Place.Latest other : others) {
+            if (other.manifest().isEmpty()) {
+                (hasEndedBefore(other.epoch()) ? notes : damage)
+                        .add(String.valueOf(Place.withoutManifest(other).getMessage()));
+            }
+        }
+        if (done.isCutShort()) {
+            damage.add(
+                    "the log objects that were never compacted are too many, and the last are left out");
+        }
+        long writtenMillis = Place.timeOf(published).toEpochMilli();
+        view = new View(old, epoch, manifest, writtenMillis, damage, notes);
+        deleteAllBut(manifest);
+        folds = 0;
+        isCurrent = true;
+    }
+
+    /**
+     * Returns whether another epoch is known not to be the cluster's latest. What the cluster still
+     * needs of such a one is judged backup by backup and table by table, as losses can be accepted.
+     */
+    private boolean hasEndedBefore(Epoch other) throws IOException {
+        Sharing.Seen seen = published.sharing().seen(other.number()).orElse(null);
+        return seen != null
+                && seen.order() == Sharing.Order.EARLIER
+                && new Manifests(other).numbersAbove(seen.number()).isEmpty();
+    }
+
+    private static Optional<String> clockGaps(Manifest manifest) {
+        return manifest.tables().stream()
+                .filter(table -> table.retention().endedMicros() == 0)
+                .flatMap(table -> table.clocks().gaps().stream())
+                .map(gap -> Math.min(gap.toMicros(), manifest.head().publishedMicros()))
+                .max(Long::compare)
+                .map(micros ->
+                        "some restore points before %s are refused: %s"
+                                .formatted(
+                                        Instant.EPOCH.plus(micros, ChronoUnit.MICROS),
+                                        ArchivedMoments.WRONG_CLOCK));
+    }
+
+    private boolean isNew(Finding finding) {
+        return published.findings().stream()
+                .noneMatch(known -> known.closed().equals(finding.closed()));
+    }
+
+    private List<String> notes(LastFold done, List<String> damage) throws IOException {
+        List<String> notes = new ArrayList<>();
+        if (checks) {
+            // The latest manifest may share the damaged section.
+            checkManifest(published.head().number() - 1)
+                    .filter(bad -> !damage.contains(bad))
+                    .ifPresent(bad -> notes.add(bad + "; a later manifest has replaced it"));
+        }
+        if (done.unfolded() > 0) {
+            notes.add(
+                    "log objects that were not compacted yet, and are included: "
+                            + done.unfolded());
+        }
+        if (done.leftOut() > 0 && folds < FOLDS_MAX) {
+            notes.add(
+                    "log objects that may be of another epoch, and are left out: "
+                            + done.leftOut());
+        }
+        for (Place.Latest other : others) {
+            other.manifest()
+                    .ifPresent(manifest ->
+                            notes.add(
+                                    "the cluster has another history, last written %s: --epoch %s"
+                                            .formatted(
+                                                    Place.timeOf(manifest),
+                                                    Epoch.digits(other.epoch().number()))));
+        }
+        return notes;
+    }
+
+    /** Returns what is wrong with an object of a manifest. */
+    private Optional<String> checkManifest(long checkedNumber) throws IOException {
+        try {
+            new Manifests(stored).check(checkedNumber);
+        } catch (DamagedObjectException e) {
+            return Optional.ofNullable(e.getMessage());
+        } catch (MissingObjectException _) {
+            // The archivist has deleted it, or has not written it.
+        }
+        return Optional.empty();
+    }
+
+    /** A reader of the view before goes on with the new manifest. */
+    private void deleteAllBut(Manifest manifest) throws IOException {
+        Set<String> needed = new HashSet<>();
+        String own = new Manifests(epoch).nameOf(manifest.head().number());
+        for (Layer layer : manifest.layers()) {
+            layer.parts().forEach(part -> needed.add(epoch.nameOf(layer.id(), part.number())));
+        }
+        for (String name : overlay.createdNames()) {
+            if (!needed.contains(name) && !name.startsWith(own)) {
+                overlay.delete(name);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        overlay.close();
+    }
+}

@@ -1,0 +1,141 @@
+package dev.stator.archive.read;
+
+import dev.stator.archive.manifest.Chain;
+import dev.stator.archive.manifest.Excerpt;
+import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.manifest.TableHistory;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.archive.sortedrun.Rank;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads items from one epoch of an archive. Calls block, and one thread makes them. To resume a
+ * read, ask for the range above its last key.
+ *
+ * <p>Besides the exceptions that {@link ArchivedItems#next} names, an {@link IOException} means
+ * that the store did not answer, that the key is wrong, or that the latest manifest is damaged; the
+ * call can then be repeated.
+ */
+public final class ArchiveReader {
+    private final Epoch epoch;
+    private final long memoryBytes;
+    private final LatestManifest latest;
+
+    /** The chains of the manifest with the number below. */
+    private final Map<GroupId, Located> chains = new HashMap<>();
+
+    private long indexedManifest;
+    private TableId indexedFrom = TableId.NONE;
+
+    private record Located(TableHistory table, Chain chain) {
+        boolean isInDoubt() {
+            return chain.span() != null && table.isInDoubt(chain.span());
+        }
+    }
+
+    /** The LSNs at which a group can be read, both ends included. */
+    public record Lsns(long lowest, long reached) {}
+
+    /**
+     * @param memoryBytes what one read holds, roughly; it needs one block of each layer at least
+     */
+    public ArchiveReader(Epoch epoch, long memoryBytes) {
+        this.epoch = epoch;
+        this.memoryBytes = memoryBytes;
+        this.latest = new LatestManifest(epoch);
+    }
+
+    /**
+     * Goes on to what the latest manifest has of a table. It costs one request where there is no
+     * newer one.
+     */
+    public void refresh(TableId table) throws IOException {
+        latest.refresh(table);
+    }
+
+    /** Returns what the last {@link #refresh} has read. */
+    public Excerpt excerpt() {
+        return latest.excerpt();
+    }
+
+    /**
+     * Reads the items that a range of a table had at a moment, by the latest manifest.
+     *
+     * @throws NotRestorableException if neither a window nor a pin has the moment
+     */
+    public ArchivedItems at(TableId table, KeyRange range, long micros) throws IOException {
+        refresh(table);
+        if (latest.get().head().number() == 0) {
+            throw new NotRestorableException(
+                    "the archive has no manifest in "
+                            + epoch.prefix()
+                            + ". If the archive had another place before, copy that folder from there");
+        }
+        Selection.Source source = (manifest, rest) -> Selection.at(manifest, table, rest, micros);
+        return new ArchivedItems(epoch, memoryBytes, latest, source, range);
+    }
+
+    /**
+     * Reads the items that a range of a group had at an LSN, by the manifest of the last {@link
+     * #refresh}. The range may have keys that the group has given to a child since.
+     *
+     * @throws NotRestorableException if the LSN is not among {@link #lsnsOf}, or such a child's
+     *     chain does not go back to it
+     */
+    public ArchivedItems atLsn(GroupId group, KeyRange range, long lsn) throws IOException {
+        Selection.Source source =
+                (_, rest) -> {
+                    Located found = locate(group).orElseThrow(() -> Selection.notAt(group, lsn));
+                    return Selection.atLsn(found.table(), found.chain(), rest, lsn);
+                };
+        return new ArchivedItems(epoch, memoryBytes, latest, source, range);
+    }
+
+    /**
+     * Returns what the manifest of the last {@link #refresh} has of a group, or empty if the group
+     * waits for a base.
+     */
+    public Optional<Lsns> lsnsOf(GroupId group) {
+        Chain chain =
+                locate(group).filter(found -> !found.isInDoubt()).map(Located::chain).orElse(null);
+        if (chain == null || chain.span() == null) {
+            return Optional.empty();
+        }
+        long lowest = Math.max(Rank.lsn(chain.span().floor()), chain.exactFromLsn());
+        return Optional.of(new Lsns(lowest, chain.reachedLsn()));
+    }
+
+    /**
+     * Returns whether the archive has lost its copy of a group. Other groups without {@link
+     * #lsnsOf} may only lack an upload, as the child of a split does.
+     */
+    public boolean hasLost(TableId table, GroupId group) {
+        return locate(group)
+                .map(found ->
+                        found.isInDoubt()
+                                || (found.chain().span() == null && found.chain().floorMin() > 0))
+                .or(() ->
+                        latest.get().table(table).map(kept -> kept.retention().exceededBytes() > 0))
+                .orElse(false);
+    }
+
+    private Optional<Located> locate(GroupId group) {
+        Manifest manifest = latest.get();
+        if (indexedManifest != manifest.head().number() || !indexedFrom.equals(excerpt().first())) {
+            indexedFrom = excerpt().first();
+            indexedManifest = manifest.head().number();
+            chains.clear();
+            for (TableHistory table : manifest.tables()) {
+                table.chains()
+                        .forEach(chain -> chains.put(chain.group(), new Located(table, chain)));
+            }
+        }
+        return Optional.ofNullable(chains.get(group));
+    }
+}

@@ -1,0 +1,110 @@
+package dev.stator.archive.read;
+
+import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.objects.DamagedObjectException;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.archive.sortedrun.LayerCursor;
+import dev.stator.archive.sortedrun.LayerKey;
+import dev.stator.archive.sortedrun.MergedLayers;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** The items of one read, in the order of their keys. It holds nothing that must be closed. */
+public final class ArchivedItems {
+    private final Epoch epoch;
+    private final long memoryBytes;
+    private final LatestManifest latest;
+    private final Selection.Source source;
+    private final KeyRange range;
+
+    private Manifest manifest;
+    private Selection selection;
+    private MergedLayers versions;
+
+    /** The key of the last version that was read. */
+    private Bytes key = Bytes.EMPTY;
+
+    private PlacementKey placementKey;
+    private Selection.Ranks ranks = new Selection.Ranks(0, 0);
+
+    /** Whether the version that gives that key has been read. */
+    private boolean isDecided;
+
+    ArchivedItems(
+            Epoch epoch,
+            long memoryBytes,
+            LatestManifest latest,
+            Selection.Source source,
+            KeyRange range)
+            throws NotRestorableException {
+        this.epoch = epoch;
+        this.memoryBytes = memoryBytes;
+        this.latest = latest;
+        this.source = source;
+        this.range = range;
+        this.placementKey = range.from();
+        this.manifest = latest.get();
+        this.selection = source.in(manifest, range);
+        this.versions = versionsOf(range);
+    }
+
+    private MergedLayers versionsOf(KeyRange rest) {
+        Bytes from = LayerKey.of(selection.table(), rest.from());
+        Bytes end = LayerKey.endOf(selection.table(), rest);
+        return new MergedLayers(epoch, manifest.layers(), from, end, memoryBytes / 2);
+    }
+
+    /**
+     * Returns the next item, or null at the end. A call that has failed can be repeated. Where a
+     * merge has replaced a layer, the read goes on with the latest manifest.
+     *
+     * @throws NotRestorableException if that manifest does not give the rest any more
+     * @throws MissingObjectException if an object of the latest manifest is missing
+     * @throws DamagedObjectException if one is altered
+     */
+    public @Nullable ArchivedItem next() throws IOException {
+        while (true) {
+            try {
+                return read();
+            } catch (MissingObjectException | DamagedObjectException e) {
+                // A malformed block leaves its cursor within a version, and the refresh may fail.
+                resume(manifest);
+                latest.refresh(selection.table());
+                if (latest.get().head().number() == manifest.head().number()) {
+                    throw e;
+                }
+                resume(latest.get());
+            }
+        }
+    }
+
+    private void resume(Manifest next) throws NotRestorableException {
+        KeyRange rest = new KeyRange(isDecided ? placementKey.next() : placementKey, range.to());
+        selection = source.in(next, rest);
+        manifest = next;
+        versions = versionsOf(rest);
+        key = Bytes.EMPTY;
+    }
+
+    private @Nullable ArchivedItem read() throws IOException {
+        for (LayerCursor version = versions.next(); version != null; version = versions.next()) {
+            if (!version.key().equals(key)) {
+                key = version.key();
+                placementKey = LayerKey.placementKey(key);
+                ranks = selection.ranksOf(placementKey);
+                isDecided = false;
+            }
+            if (!isDecided && selection.takes(version, ranks)) {
+                isDecided = true;
+                if (!version.isDelete()) {
+                    return new ArchivedItem(placementKey, version.item());
+                }
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,5 @@
+/** Reads a table at a moment, or a partition at an LSN, from the archive. */
+@NullMarked
+package dev.stator.archive.read;
+
+import org.jspecify.annotations.NullMarked;

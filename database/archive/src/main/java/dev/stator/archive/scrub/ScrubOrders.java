@@ -1,0 +1,57 @@
+package dev.stator.archive.scrub;
+
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveOrders;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
+
+/** What auto-admin's orders have told a node of the epoch and its tables. Any thread may call. */
+final class ScrubOrders {
+    /** The first orders after a question may have been sent before it. */
+    private static final int ORDERS_AWAITED = 2;
+
+    private @Nullable ArchiveOrders last;
+
+    /** Orders have come since a table of this id existed, so they know all tables up to it. */
+    private long knownId;
+
+    private long askedId;
+    private int awaited;
+
+    synchronized void take(ArchiveOrders orders) {
+        last = orders;
+        if (awaited > 0 && --awaited == 0) {
+            knownId = askedId;
+        }
+    }
+
+    /** Returns zero while none is known. */
+    synchronized long epoch() {
+        return last == null ? 0 : last.epoch();
+    }
+
+    /** Returns whether only the manifest can tell if the table is archived. */
+    synchronized boolean omits(TableId table) {
+        return last != null && last.omits(table);
+    }
+
+    synchronized boolean names(TableId table) {
+        return last != null && Collections.binarySearch(last.tables(), table) >= 0;
+    }
+
+    /**
+     * Returns whether an id that the orders do not name is known to be unarchived. Where all tables
+     * are archived it is a global index, or a table that is younger than the orders.
+     */
+    synchronized boolean excludes(TableId table) {
+        if (last == null || names(table) || omits(table)) {
+            return false;
+        } else if (!last.spoolsAll() || table.value() <= knownId) {
+            return true;
+        } else if (awaited == 0) {
+            askedId = table.value();
+            awaited = ORDERS_AWAITED;
+        }
+        return false;
+    }
+}

@@ -1,0 +1,51 @@
+package dev.stator.archive.sortedrun;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is wrong with a part.
+ *
+ * @param cause a sentence that names the object
+ * @param lost has the keys of the blocks that cannot be read. It is empty if the part's copy has
+ *     them, or if only its index is damaged
+ */
+public record Damage(boolean isMissing, String cause, List<Keys> lost) {
+    public Damage {
+        lost = List.copyOf(lost);
+    }
+
+    /** The keys of a layer from one up to below another. */
+    public record Keys(Bytes from, Bytes end) {
+        /** Returns a range with short bounds that has both keys, or all keys with these bounds. */
+        static Keys between(Bytes first, Bytes last) {
+            return new Keys(LayerKey.bound(first), LayerKey.above(last));
+        }
+
+        boolean contains(Keys other) {
+            return from.compareTo(other.from) <= 0 && other.end.compareTo(end) <= 0;
+        }
+
+        boolean overlaps(Bytes otherFrom, Bytes otherEnd) {
+            return from.compareTo(otherEnd) < 0 && otherFrom.compareTo(end) < 0;
+        }
+
+        /** Returns those that belong to a table, if there are any. */
+        public Optional<KeyRange> of(TableId table) {
+            if (!overlaps(
+                    LayerKey.of(table, PlacementKey.FIRST), LayerKey.endOf(table, KeyRange.ALL))) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    new KeyRange(
+                            LayerKey.table(from).equals(table)
+                                    ? LayerKey.placementKey(from)
+                                    : PlacementKey.FIRST,
+                            LayerKey.table(end).equals(table) ? LayerKey.placementKey(end) : null));
+        }
+    }
+}

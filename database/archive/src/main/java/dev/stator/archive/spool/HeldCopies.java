@@ -1,0 +1,196 @@
+package dev.stator.archive.spool;
+
+import dev.stator.archive.log.Digests;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.Digest;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The copies of entries that a node has not uploaded, because another node led their group. They
+ * stay in their files until one of these happens:
+ *
+ * <ul>
+ *   <li>A published manifest has the entries. Only their digest is uploaded.
+ *   <li>The node is about to upload a record of the group. The copies go first, so a new leader's
+ *       mark never waits for what the old one has failed to upload.
+ *   <li>A published manifest has a hole in the group's log. The copies are uploaded, since windows
+ *       and backups wait for them.
+ *   <li>The file's time is over, the spool needs its room, or the orders forbid holding. The copies
+ *       are uploaded.
+ * </ul>
+ *
+ * The uploader's thread owns it, but for {@link #obey} and {@link #groups}.
+ */
+final class HeldCopies {
+    /** The copies in one file. */
+    static final class Held {
+        private final SpoolFile file;
+        private final long dueNanos;
+
+        /** The stretches of consecutive entries that the archive may still need. */
+        private final NavigableMap<GroupId, List<Digest>> stretches = new TreeMap<>();
+
+        private long neededEntries;
+
+        Held(SpoolFile file, long dueNanos) {
+            this.file = file;
+            this.dueNanos = dueNanos;
+        }
+
+        void add(ArchiveRecord entry) {
+            List<Digest> known = stretches.computeIfAbsent(entry.group(), _ -> new ArrayList<>());
+            Digest next = Digests.recordOf(entry);
+            if (!known.isEmpty() && known.getLast().lsn() + 1 == entry.lsn()) {
+                Digest last = known.removeLast();
+                long digest = Digests.join(last.digest(), next.digest());
+                next =
+                        new Digest(
+                                last.group(), last.table(), next.lsn(), last.entries() + 1, digest);
+            }
+            known.add(next);
+            neededEntries++;
+        }
+
+        boolean isEmpty() {
+            return stretches.isEmpty();
+        }
+
+        SpoolFile file() {
+            return file;
+        }
+
+        /** Returns the groups that have no entry here above their given LSN. */
+        private List<GroupId> groupsWithin(Map<GroupId, Long> lsns) {
+            List<GroupId> within = new ArrayList<>();
+            stretches.forEach((group, known) -> {
+                Long lsn = lsns.get(group);
+                if (lsn != null && known.stream().allMatch(stretch -> stretch.lsn() <= lsn)) {
+                    within.add(group);
+                }
+            });
+            return within;
+        }
+
+        private List<Digest> settle(GroupId group) {
+            List<Digest> settled = stretches.getOrDefault(group, List.of());
+            stretches.remove(group);
+            settled.forEach(stretch -> neededEntries -= stretch.entries());
+            return settled;
+        }
+    }
+
+    /** The copies of some groups in one file, which are to be uploaded now. */
+    record Due(Held held, Set<GroupId> groups) {}
+
+    private final Spool spool;
+    private final ArrayDeque<Held> files = new ArrayDeque<>();
+    private volatile Optional<ArchiveOrders.Folded> folded = Optional.empty();
+    private volatile List<GroupId> groups = List.of();
+    private final AtomicInteger turn = new AtomicInteger();
+
+    HeldCopies(Spool spool) {
+        this.spool = spool;
+    }
+
+    /** Returns whether the orders have news. */
+    boolean obey(ArchiveOrders orders) {
+        boolean isNew = !orders.folded().equals(folded);
+        folded = orders.folded();
+        turn.incrementAndGet();
+        return isNew;
+    }
+
+    boolean areAllowed() {
+        return folded.isPresent();
+    }
+
+    /** Returns the groups that the next report asks about. */
+    List<GroupId> groups() {
+        List<GroupId> all = groups;
+        int pages = Math.max(1, Math.ceilDiv(all.size(), ArchiveReport.HELD_MAX));
+        int first = Math.floorMod(turn.get(), pages) * ArchiveReport.HELD_MAX;
+        return all.subList(first, Math.min(all.size(), first + ArchiveReport.HELD_MAX));
+    }
+
+    void add(Held held) throws IOException {
+        groups = groupsWith(held.stretches.keySet()); // First, so no report is without the file.
+        spool.hold(held.file);
+        files.add(held);
+    }
+
+    private List<GroupId> groupsWith(Set<GroupId> more) {
+        Set<GroupId> all = new TreeSet<>(more);
+        files.forEach(held -> all.addAll(held.stretches.keySet()));
+        return List.copyOf(all);
+    }
+
+    private Map<GroupId, Long> reached() {
+        Map<GroupId, Long> reached = new HashMap<>();
+        folded.ifPresent(told -> told.groups().forEach(it -> reached.put(it.group(), it.lsn())));
+        return reached;
+    }
+
+    /** Replaces the copies that the archivist would discard by their digests. */
+    void dropFolded() throws IOException {
+        Map<GroupId, Long> reached = reached();
+        for (Held held : files) {
+            for (GroupId group : held.groupsWithin(reached)) {
+                held.settle(group).forEach(spool::give);
+            }
+        }
+        for (Held held : List.copyOf(files)) {
+            if (held.isEmpty()) {
+                spool.release(held.file, held.neededEntries);
+                files.remove(held);
+            }
+        }
+        groups = groupsWith(Set.of());
+    }
+
+    /**
+     * Returns the oldest copies that are to be uploaded.
+     *
+     * @param ledGroups those of the file that is uploaded next
+     */
+    Optional<Due> due(long nowNanos, Set<GroupId> ledGroups) {
+        boolean mayHold = areAllowed() && !spool.holdsTooMuch();
+        Map<GroupId, Long> reached = reached();
+        for (Held held : files) {
+            Set<GroupId> due = new TreeSet<>(held.stretches.keySet());
+            if (mayHold && nowNanos - held.dueNanos < 0) {
+                due.removeIf(group ->
+                        !ledGroups.contains(group)
+                                && reached.getOrDefault(group, 0L) != ArchiveOrders.Reached.HOLE);
+            }
+            if (!due.isEmpty()) {
+                return Optional.of(new Due(held, due));
+            }
+        }
+        return Optional.empty();
+    }
+
+    void uploaded(Due due) {
+        due.groups().forEach(due.held()::settle);
+    }
+
+    long nanosUntilDue(long nowNanos) {
+        return files.stream()
+                .mapToLong(held -> held.dueNanos - nowNanos)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,341 @@
+package dev.stator.archive.spool;
+
+import dev.stator.archive.log.ArchiveRecordCodec;
+import dev.stator.archive.log.LogObjectName;
+import dev.stator.archive.log.LogObjectWriter;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.archive.objects.ObjectStore;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.Entry;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import dev.stator.storagenode.shard.spool.Bases;
+import dev.stator.storagenode.shard.spool.Marks;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a node's orders, and turns the files of its spool into log objects, the oldest first. A
+ * file goes once its object exists and the spool's state has recorded that. Objects are named by
+ * the run that uploads them, so a copy of the directory never takes the names of the original.
+ *
+ * <p>An object has only the entries of groups that the node led. The file then stays for the rest;
+ * see {@link HeldCopies}.
+ *
+ * <p>A full file is uploaded at once. Besides, each period and each demand begin a round:
+ *
+ * <pre>
+ * the shards are asked for marks ──► the open file is sealed ──► it is uploaded: the demand is served
+ * </pre>
+ *
+ * While one round waits for the object store, later ones add their marks and seal nothing. So an
+ * outage leaves large files, and every moment up to a full spool can be restored afterwards.
+ *
+ * <p>One thread calls {@link #step}. Any thread may call the other methods, which do not wait.
+ */
+public final class Uploader {
+    /** How long a round waits for the marks of a shard. */
+    static final long MARKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * How long a file is held, from its creation on. The leader uploads its last entry within two
+     * periods, and the archivist waits four for a hole.
+     */
+    static final int HOLD_PERIODS = 3;
+
+    /** Leaves time for a report and the orders that answer it, where periods are short. */
+    private static final long HOLD_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
+
+    /**
+     * Where and when the node uploads.
+     *
+     * @param cluster see {@link LogObjectName}
+     * @param run the random name of the node's present run
+     */
+    public record Setup(
+            ObjectStore store,
+            BlockSeal seal,
+            String cluster,
+            NodeId node,
+            long run,
+            long periodNanos,
+            long settleLagMicros) {}
+
+    /** A shard of the node. Each call becomes an event on its thread. */
+    public interface Shard {
+        /** Has the shard's leaders give their marks, and then runs the completion. */
+        void mark(Marks.Order order, Runnable then);
+
+        void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener);
+    }
+
+    private record Demand(long number, List<TableId> tables) {}
+
+    /** A round that waits for marks. */
+    private record Marking(long demand, long deadlineNanos, AtomicInteger shardsLeft) {}
+
+    /** A round that waits for the upload of the files up to a number. */
+    private record Sealed(long demand, List<ArchiveOrders.Base> bases, long lastFile) {}
+
+    private interface Upload {
+        void run() throws IOException;
+    }
+
+    private final Spool spool;
+    private final SpoolHost host;
+    private final Setup setup;
+    private final List<? extends Shard> shards;
+    private final BaseOrders bases = new BaseOrders();
+    private final HeldCopies copies;
+
+    private volatile Demand demand = new Demand(0, List.of());
+    private volatile long demandServed;
+    private volatile String lastError = "";
+
+    private @Nullable Marking marking;
+    private @Nullable Sealed sealed;
+    private boolean hasUnsealedMarks;
+    private long demandMarked;
+    private long markAtNanos;
+    private long sequence;
+
+    public Uploader(
+            Spool spool, SpoolHost host, Setup setup, List<? extends Shard> shards, long nowNanos) {
+        this.spool = spool;
+        this.host = host;
+        this.setup = setup;
+        this.shards = shards;
+        this.copies = new HeldCopies(spool);
+        this.markAtNanos = nowNanos + setup.periodNanos();
+    }
+
+    /** Takes the present orders. One thread at a time calls it. */
+    public void obey(ArchiveOrders orders) {
+        spool.obey(orders);
+        if (copies.obey(orders)) {
+            host.wantsUpload();
+        }
+        if (bases.become(orders.bases())) {
+            for (int i = 0; i < shards.size(); i++) {
+                int index = i;
+                List<ArchiveOrders.Base> own =
+                        orders.bases().stream()
+                                .filter(order -> order.group().shard(shards.size()) == index)
+                                .toList();
+                shards.get(i).orderBases(own, this::onBaseRead);
+            }
+        }
+        if (orders.demand() != 0 && orders.demand() != demand.number()) {
+            demand = new Demand(orders.demand(), orders.demanded());
+            host.wantsUpload();
+        }
+    }
+
+    private void onBaseRead(ArchiveOrders.Base order, boolean isWhole) {
+        bases.read(order, isWhole);
+        host.wantsUpload();
+    }
+
+    public ArchiveReport report() {
+        long served = demandServed; // These first: the uploads must include what they tell of.
+        var underWay = bases.underWay();
+        SpoolFiles.Status status = spool.status();
+        List<GroupId> heldGroups = copies.groups();
+        long ageMillis =
+                status.bytes() == 0
+                        ? 0
+                        : Math.max(0, host.wallClockMillis() - status.oldestMillis());
+        return new ArchiveReport(
+                spool.uploads(),
+                served,
+                underWay,
+                new ArchiveReport.Spool(status.bytes(), ageMillis, spool.lostBytes(), lastError),
+                ArchiveReport.Doubts.NONE,
+                heldGroups);
+    }
+
+    /**
+     * Advances the round, and uploads one file at most.
+     *
+     * @return the time until the next step, unless {@link SpoolHost#wantsUpload} asks for it sooner
+     * @throws IOException if the upload has failed; the caller repeats the step after a pause
+     */
+    public long step(long nowNanos) throws IOException {
+        mark(nowNanos);
+        sealRound();
+        copies.dropFolded();
+        Optional<SpoolFile> file = spool.oldestSealed();
+        Optional<HeldCopies.Due> due =
+                copies.due(nowNanos, file.map(SpoolFile::ledGroups).orElse(Set.of()));
+        if (due.isPresent()) {
+            tryUpload(() -> upload(due.get()));
+            return 0;
+        }
+        if (sealed != null && file.filter(this::isOfRound).isEmpty()) {
+            bases.uploaded(sealed.bases());
+            demandServed = sealed.demand();
+            sealed = null;
+            return 0;
+        }
+        if (file.isPresent()) {
+            tryUpload(() -> upload(file.get(), nowNanos));
+            return 0;
+        }
+        long roundNanos = (marking == null ? markAtNanos : marking.deadlineNanos()) - nowNanos;
+        return Math.max(0, Math.min(roundNanos, copies.nanosUntilDue(nowNanos)));
+    }
+
+    private boolean isOfRound(SpoolFile file) {
+        return sealed != null && file.number() <= sealed.lastFile();
+    }
+
+    private void mark(long nowNanos) {
+        if (marking != null
+                && (marking.shardsLeft().get() == 0 || nowNanos - marking.deadlineNanos() >= 0)) {
+            demandMarked = marking.demand();
+            hasUnsealedMarks = true;
+            marking = null;
+            spool.write();
+        }
+        Demand present = demand;
+        long wanted = present.number();
+        boolean isPeriodOver = nowNanos - markAtNanos >= 0;
+        if (marking != null || (wanted == demandMarked && !isPeriodOver)) {
+            return;
+        }
+        List<TableId> tables = isPeriodOver ? List.of() : present.tables();
+        if (tables.isEmpty()) {
+            markAtNanos = nowNanos + setup.periodNanos();
+        }
+        if (!spool.isInUse()) {
+            demandMarked = wanted;
+            hasUnsealedMarks = true;
+            return;
+        }
+        AtomicInteger left = new AtomicInteger(shards.size());
+        marking = new Marking(wanted, nowNanos + MARKS_NANOS_MAX, left);
+        long wantedMicros =
+                TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis()) - setup.settleLagMicros();
+        Runnable marked =
+                () -> {
+                    if (left.decrementAndGet() == 0) {
+                        host.wantsUpload();
+                    }
+                };
+        shards.forEach(shard -> shard.mark(new Marks.Order(wantedMicros, wanted, tables), marked));
+    }
+
+    private void sealRound() {
+        if (sealed != null) {
+            return;
+        }
+        List<ArchiveOrders.Base> spooled = bases.spooled();
+        // The ends of many small bases share an object.
+        boolean areBasesRead = !spooled.isEmpty() && spooled.size() == bases.underWay().size();
+        if (hasUnsealedMarks || areBasesRead) {
+            hasUnsealedMarks = false;
+            sealed = new Sealed(demandMarked, spooled, spool.seal());
+        }
+    }
+
+    private void tryUpload(Upload upload) throws IOException {
+        try {
+            upload.run();
+            lastError = "";
+        } catch (IOException e) {
+            lastError = e.getMessage() == null ? e.toString() : e.getMessage();
+            spool.write(); // An idle node has no other write that would give way to a full disk.
+            throw e;
+        }
+    }
+
+    private void upload(HeldCopies.Due due) throws IOException {
+        Predicate<ArchiveRecord> isDue =
+                record -> record instanceof Entry && due.groups().contains(record.group());
+        if (upload(due.held().file(), isDue).isPresent()) {
+            copies.uploaded(due);
+        }
+    }
+
+    /** Of an earlier run's file it is not known which groups the node led, so all entries go. */
+    private void upload(SpoolFile file, long nowNanos) throws IOException {
+        long ageMillis = Math.max(0, host.wallClockMillis() - file.createdMillis());
+        long leftNanos =
+                Math.max(HOLD_NANOS_MIN, HOLD_PERIODS * setup.periodNanos())
+                        - TimeUnit.MILLISECONDS.toNanos(ageMillis);
+        boolean holds = copies.areAllowed() && !file.isOfEarlierRun() && leftNanos > 0;
+        HeldCopies.Held held = new HeldCopies.Held(file, nowNanos + leftNanos);
+        Predicate<ArchiveRecord> goesNow =
+                record -> {
+                    if (!(record instanceof Entry)) {
+                        return !file.isHeld(); // A repeated mark would seem to set a clock back.
+                    }
+                    if (!holds || file.ledGroups().contains(record.group())) {
+                        return true;
+                    }
+                    held.add(record);
+                    return false;
+                };
+        OptionalLong readBytes = upload(file, goesNow);
+        if (readBytes.isPresent() && held.isEmpty()) {
+            spool.delete(file, readBytes.getAsLong());
+        } else if (readBytes.isPresent()) {
+            copies.add(held);
+        }
+    }
+
+    /**
+     * Creates a log object of the wanted records, if there are any.
+     *
+     * @return how much of the file could be read, or empty if the upload must be repeated
+     */
+    private OptionalLong upload(SpoolFile file, Predicate<ArchiveRecord> isWanted)
+            throws IOException {
+        LogObjectName name =
+                new LogObjectName(setup.cluster(), setup.node(), setup.run(), sequence + 1);
+        LogObjectWriter object = new LogObjectWriter(name, setup.seal());
+        boolean hasRecords = false;
+        long offset = 0;
+        for (byte[] block = spool.read(file, 0); block != null; block = spool.read(file, offset)) {
+            offset += SpoolFile.HEAD_BYTES + block.length;
+            int length = retain(block, isWanted);
+            if (length > 0) {
+                object.addEncoded(block, length);
+                hasRecords = true;
+            }
+        }
+        if (!hasRecords) {
+            return OptionalLong.of(offset);
+        }
+        // If an earlier attempt has taken the name with other bytes, the file gets the next one.
+        boolean hasFile = setup.store().create(name.toString(), object.finish());
+        spool.uploaded(new ArchiveReport.Uploaded(name.run(), name.sequence()));
+        sequence++;
+        return hasFile ? OptionalLong.of(offset) : OptionalLong.empty();
+    }
+
+    /** Moves the wanted records to the start of their block, and returns their length. */
+    private static int retain(byte[] block, Predicate<ArchiveRecord> isWanted) {
+        BinaryReader reader = new BinaryReader(block);
+        int length = 0;
+        while (reader.remaining() > 0) {
+            int from = reader.position();
+            if (isWanted.test(ArchiveRecordCodec.read(reader))) {
+                System.arraycopy(block, from, block, length, reader.position() - from);
+                length += reader.position() - from;
+            }
+        }
+        return length;
+    }
+}

@@ -1,0 +1,108 @@
+package dev.stator.archive.compaction;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment.Partition;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.Dating;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/** A table of one group, whose log a test writes entry by entry. Keys are numbers, in order. */
+final class OneGroup {
+    final TableId table;
+    final GroupId group;
+    long lsn;
+    private final TestArchive archive;
+
+    OneGroup(TestArchive archive, int id) {
+        this.archive = archive;
+        table = new TableId(id);
+        group = new GroupId(100 + id);
+        name();
+    }
+
+    void name() {
+        archive.name(table, TestArchive.DAY, List.of(new Partition(group, KeyRange.ALL)));
+    }
+
+    static PlacementKey key(long number) {
+        return PlacementKey.atHash(number);
+    }
+
+    static Bytes item(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the next entry, a second later. */
+    ArchiveRecord.Entry put(long key, Bytes item) {
+        archive.nowMicros += TestArchive.SECOND;
+        return new ArchiveRecord.Entry(
+                group, table, ++lsn, List.of(new Version(key(key), archive.nowMicros, item)));
+    }
+
+    ArchiveRecord.Entry put(long key, String text) {
+        return put(key, item(text));
+    }
+
+    ArchiveRecord.Mark mark() {
+        return mark(0);
+    }
+
+    ArchiveRecord.Mark mark(long demand) {
+        return new ArchiveRecord.Mark(group, table, lsn, KeyRange.ALL, archive.nowMicros, demand);
+    }
+
+    /** Returns a mark with its leader's clock, a second later. */
+    ArchiveRecord.Mark laterMark() {
+        long micros = archive.nowMicros += TestArchive.SECOND;
+        return new ArchiveRecord.Mark(
+                group, table, lsn, KeyRange.ALL, micros, 0, new Dating(micros, Dating.Doubt.NONE));
+    }
+
+    /** Returns a base that has the versions of these entries. */
+    ArchiveRecord[] base(ArchiveRecord.Entry... entries) {
+        List<Version> items =
+                Stream.of(entries).flatMap(entry -> entry.versions().stream()).toList();
+        return new ArchiveRecord[] {
+            new ArchiveRecord.BasePage(group, table, lsn, lsn, 0, items),
+            new ArchiveRecord.BaseEnd(
+                    group, table, lsn, lsn, 1, KeyRange.ALL, items.getLast().timestampMicros()),
+            mark()
+        };
+    }
+
+    /** Puts an item that does not compress under each key of a range, and folds that. */
+    ArchiveStatus fill(int from, int to, int itemBytes) {
+        Random random = new Random(lsn);
+        List<ArchiveRecord> records = new ArrayList<>();
+        for (int key = from; key < to; key++) {
+            byte[] item = new byte[itemBytes];
+            random.nextBytes(item);
+            records.add(put(key, Bytes.wrap(item)));
+        }
+        records.add(mark());
+        archive.upload(0, List.of(records));
+        return archive.drain();
+    }
+
+    List<String> textsAt(long micros) throws IOException {
+        return archive.itemsAt(table, micros).values().stream()
+                .map(item -> new String(item.unsafeArray(), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    Window window() {
+        return archive.archivist.status().windowOf(table).orElseThrow();
+    }
+}

@@ -1,0 +1,562 @@
+package dev.stator.archive.compaction;
+
+import static dev.stator.archive.compaction.TestArchive.DAY;
+import static dev.stator.archive.compaction.TestArchive.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.archive.ArchiveAssignment.Pin;
+import dev.stator.protocol.archive.ArchiveReport.Contradiction;
+import dev.stator.protocol.archive.ArchiveStatus.Finding;
+import dev.stator.protocol.archive.ArchiveStatus.Gap;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.Entry;
+import dev.stator.protocol.format.ArchiveRecord.Mark;
+import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.Dating.Doubt;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the archive gives and refuses after a clock was wrong. */
+class WrongClocksTest {
+    private static final long HOUR = 3_600 * SECOND;
+    private static final long YEAR = 365 * DAY;
+
+    private final FaultyStore store = new FaultyStore(new Random(1));
+    private final TestArchive archive =
+            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+    private final OneGroup log = new OneGroup(archive, 1);
+
+    private Mark mark(GroupId group, KeyRange range) {
+        return new Mark(
+                group,
+                log.table,
+                log.lsn,
+                range,
+                archive.nowMicros,
+                0,
+                new Dating(archive.nowMicros, Doubt.NONE));
+    }
+
+    private Mark mark() {
+        return mark(log.group, KeyRange.ALL);
+    }
+
+    /** Folds the records and a mark, and returns the mark's moment. */
+    private long fold(ArchiveRecord... records) {
+        archive.upload(
+                0,
+                List.of(List.of(records), List.of(mark())).subList(records.length == 0 ? 1 : 0, 2));
+        archive.drain();
+        return archive.nowMicros;
+    }
+
+    private Entry putOffBy(long micros, long key, String text) {
+        archive.jump(micros);
+        Entry entry = log.put(key, text);
+        archive.jump(-micros);
+        return entry;
+    }
+
+    private Entry doubted(Entry entry, Doubt doubt) {
+        return new Entry(
+                log.group,
+                log.table,
+                entry.lsn(),
+                entry.versions(),
+                new Dating(entry.versions().getFirst().timestampMicros(), doubt));
+    }
+
+    private void assertRefused(long micros) {
+        assertThat(archive.drain().windowOf(log.table).filter(window -> window.contains(micros)))
+                .isEmpty();
+        assertThatThrownBy(() -> log.textsAt(micros))
+                .hasMessageContaining("a wall clock was wrong");
+    }
+
+    private Pin pin(long micros) {
+        archive.pins.add(new Pin(log.table, micros));
+        assertThat(archive.drain().moments().wholePins()).containsAll(archive.pins);
+        return archive.pins.getLast();
+    }
+
+    private void passDays(int days) {
+        for (int day = 0; day < days; day++) {
+            archive.succeed();
+            archive.drain();
+            archive.nowMicros += DAY;
+            fold();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2 * 60 * SECOND, HOUR, YEAR})
+    void writesOfALeaderThatWasAheadCountFromTheNextMark(long aheadMicros) throws IOException {
+        long before = fold(log.put(1, "a"));
+        archive.nowMicros += SECOND;
+        Doubt jump = Doubt.between(archive.nowMicros, archive.nowMicros + aheadMicros);
+        archive.upload(1, doubted(putOffBy(aheadMicros, 1, "ahead"), jump));
+        archive.drain();
+        archive.succeed();
+        long after = fold(log.put(2, "b"));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(before + SECOND);
+        assertThat(log.textsAt(after)).containsExactly("ahead", "b");
+        assertThat(archive.drain().findings())
+                .singleElement()
+                .matches(finding -> !finding.isOpen());
+        assertThat(archive.drain().moments().reachOf(log.table).highestMicros())
+                .isLessThan(after + SECOND);
+
+        pin(after);
+        fold(log.put(1, "later"));
+        passDays(4);
+        assertThat(log.textsAt(after)).containsExactly("ahead", "b");
+    }
+
+    @Test
+    void aShortJumpLeavesAGapUpToItsTimestamps() throws IOException {
+        long before = fold(log.put(1, "a"));
+        Gap gap = new Gap(before + SECOND, before + 6 * SECOND);
+        fold(
+                doubted(
+                        putOffBy(5 * SECOND, 1, "b"),
+                        new Doubt(gap.fromMicros(), gap.toMicros(), false)));
+        assertThat(archive.drain().findings()).singleElement().matches(Finding::isOpen);
+        archive.nowMicros += 30 * SECOND;
+        fold();
+
+        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, gap.toMicros()));
+        assertThat(log.textsAt(gap.toMicros())).containsExactly("b");
+    }
+
+    @Test
+    void aJumpOfAllClocksExpiresNothingAndChangesNoBackup() throws IOException {
+        long first = fold(log.put(1, "a"));
+        OneGroup deleted = new OneGroup(archive, 2);
+        deleted.fill(0, 1, 10);
+        long last = archive.nowMicros;
+        archive.tables.remove(deleted.table);
+        fold(log.put(1, "b"));
+        archive.jump(YEAR);
+        archive.succeed();
+        Pin pin = pin(fold(doubted(log.put(2, "backed up"), Doubt.between(0, archive.nowMicros))));
+        fold(log.put(2, "ahead"));
+        assertThat(log.window().contains(first)).isTrue();
+        archive.jump(-YEAR);
+        archive.succeed();
+        assertRefused(fold(log.put(3, "c")));
+        assertThat(archive.drain().findings())
+                .anyMatch(
+                        finding -> finding.isOpen() && finding.detail().contains("confirm-clock"));
+        archive.confirmClock();
+        long after = fold();
+        archive.nowMicros += SECOND;
+        fold();
+        assertThat(archive.drain().findings()).noneMatch(Finding::isOpen);
+
+        assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(deleted.textsAt(last)).hasSize(1);
+        assertThat(log.textsAt(after)).containsExactly("b", "ahead", "c");
+        fold(log.put(1, "later"));
+        passDays(4);
+        assertThat(log.textsAt(pin.micros())).containsExactly("b", "backed up");
+    }
+
+    @Test
+    void skippedMomentsAreRefusedWhileTheClockIsAheadButNoneThatTheLogHas() throws IOException {
+        long before = fold(log.put(1, "a"));
+        archive.jump(HOUR);
+        long ahead =
+                fold(doubted(log.put(1, "b"), new Doubt(before - YEAR, archive.nowMicros, true)));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(before + 2 * SECOND);
+        assertThat(log.textsAt(ahead)).containsExactly("b");
+    }
+
+    /** Returns a moment with one item, and goes on for a time. */
+    private long momentBefore(long micros) {
+        long moment = fold(log.put(1, "a"));
+        archive.nowMicros += micros;
+        fold();
+        return moment;
+    }
+
+    @Test
+    void aGroupWithoutWritesTellsOfAJumpInItsMark() throws IOException {
+        long before = fold(log.put(1, "a"));
+        archive.jump(HOUR);
+        Dating dating =
+                new Dating(archive.nowMicros, Doubt.between(before + SECOND, archive.nowMicros));
+        fold(new Mark(log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(before + 2 * SECOND);
+    }
+
+    @Test
+    void aLateMarkThatWidensAGapIsReported() throws IOException {
+        long earlier = momentBefore(HOUR / 2);
+        archive.nowMicros += SECOND;
+        Doubt behind = Doubt.between(archive.nowMicros - YEAR, archive.nowMicros);
+        Dating dating = new Dating(archive.nowMicros, behind);
+        Mark late =
+                new Mark(log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating);
+        fold(doubted(log.put(1, "b"), behind));
+        fold(log.put(1, "c"));
+        assertThat(log.textsAt(earlier)).containsExactly("a");
+        assertThat(archive.drain().findings()).hasSize(1);
+
+        archive.upload(1, late);
+
+        assertRefused(earlier);
+        assertThat(archive.drain().findings()).hasSize(2);
+    }
+
+    @Test
+    void anOldConfirmationDoesNotCoverALaterStepBack() {
+        fold(log.put(1, "a"));
+        archive.confirmClock();
+        archive.nowMicros += 2 * HOUR;
+        fold();
+        archive.jump(-HOUR);
+        fold();
+        archive.nowMicros += SECOND;
+
+        assertRefused(fold());
+    }
+
+    @Test
+    void marksThatOvertakeAnEntryDoNotShortenItsDoubt() {
+        fold(log.put(1, "a"));
+        long jumped = archive.nowMicros + SECOND;
+        Entry ahead = doubted(putOffBy(HOUR, 1, "ahead"), Doubt.between(jumped, jumped + HOUR));
+        archive.nowMicros += 90 * SECOND;
+        fold();
+        archive.upload(1, ahead);
+        archive.drain();
+        fold();
+
+        assertRefused(jumped + 10 * SECOND);
+    }
+
+    @Test
+    void aJumpThatIsUndoneInTimeKeepsThePastHoweverLateItIsConfirmed() throws IOException {
+        long before = momentBefore(SECOND);
+        archive.jump(HOUR);
+        fold(doubted(log.put(2, "b"), Doubt.between(archive.nowMicros - HOUR, archive.nowMicros)));
+        archive.nowMicros += 2_400 * SECOND;
+        fold();
+        archive.jump(-HOUR);
+        fold();
+        archive.nowMicros += 1_300 * SECOND;
+        fold();
+        archive.confirmClock();
+        long after = fold();
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertThat(log.textsAt(after)).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clocksThatAreFarBehindHideTheWindowUntilTheyReturn(boolean isAt1970) throws IOException {
+        long before = momentBefore(HOUR);
+        Pin pin = pin(archive.nowMicros);
+        long behindMicros = isAt1970 ? archive.nowMicros - 30 * SECOND : YEAR;
+        archive.jump(-behindMicros);
+        fold(log.put(1, "behind"));
+        assertRefused(before);
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+        archive.succeed();
+        archive.jump(behindMicros);
+        long after = fold(log.put(2, "b"));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(pin.micros() + 1);
+        assertThat(log.textsAt(after)).containsExactly("behind", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongJumpBackTakesTheWindowOnceItIsConfirmedOrRunThrough(boolean isConfirmed)
+            throws IOException {
+        long before = momentBefore(5 * HOUR);
+        archive.jump(-HOUR);
+        fold(log.put(2, "b"));
+        if (isConfirmed) {
+            archive.confirmClock();
+        } else {
+            archive.nowMicros += HOUR - 60 * SECOND;
+            fold();
+            archive.nowMicros += 60 * SECOND;
+        }
+        long after = fold();
+        archive.succeed();
+        fold();
+
+        assertRefused(before);
+        assertRefused(after - SECOND);
+        assertThat(log.textsAt(after)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aShortJumpBackThatNoLeaderHasSeenTakesTheHourBefore() throws IOException {
+        long before = momentBefore(2 * HOUR);
+        archive.jump(-600 * SECOND);
+        long low = fold(log.put(2, "b"));
+        archive.nowMicros += 601 * SECOND;
+        long after = fold();
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(low - HOUR + SECOND);
+        assertRefused(after - 2 * SECOND);
+        assertThat(log.textsAt(after)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aConfirmationChangesNothingWithRightClocksAndDoesNotCoverALaterJump() throws IOException {
+        long before = momentBefore(HOUR);
+        archive.confirmClock();
+        fold(log.put(2, "b"));
+        assertThat(log.window().gaps()).isEmpty();
+        archive.jump(-DAY);
+        fold();
+        archive.jump(DAY);
+        fold();
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+    }
+
+    @Test
+    void aMarkThatIsUploadedLateOrFarBehindAloneRefusesNothing() {
+        fold(log.put(1, "a"));
+        Mark late = mark();
+        archive.jump(-YEAR);
+        Mark behind = mark();
+        archive.jump(YEAR);
+        archive.nowMicros += HOUR;
+        fold();
+        archive.upload(1, late);
+        archive.drain();
+        archive.upload(2, behind);
+        archive.drain();
+        fold();
+
+        assertThat(log.window().gaps()).isEmpty();
+        assertThat(archive.drain().findings()).isEmpty();
+    }
+
+    @Test
+    void aLostClusterWhoseClockWasNeverConfirmedGivesItsLastWrites() throws IOException {
+        archive.jump(YEAR);
+        fold(log.put(1, "ahead"));
+        archive.jump(-YEAR);
+        long last = fold(log.put(2, "b"));
+
+        foldLast(last + HOUR);
+
+        assertThat(log.textsAt(last)).containsExactly("ahead", "b");
+    }
+
+    @Test
+    void aLostClusterWhoseClocksWereBehindGivesItsEarlierMoments() throws IOException {
+        long before = momentBefore(HOUR);
+        archive.jump(-YEAR);
+        fold(log.put(2, "b"));
+
+        foldLast(before + DAY);
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+    }
+
+    private void foldLast(long nowMicros) throws IOException {
+        Manifests manifests = new Manifests(archive.epoch());
+        Manifest published = manifests.latestAbove(0).orElseThrow();
+        Manifest.Head head =
+                new Manifest.Head(Manifest.VERSION, published.head().number(), 0, nowMicros, 0, 0);
+        assertThat(
+                        manifests.publish(
+                                new LastFold(archive.epoch(), published, head, 1 << 20, _ -> true)
+                                        .finish()))
+                .isTrue();
+    }
+
+    @Test
+    void aBaseWithTimestampsAheadCountsFromTheNextMark() throws IOException {
+        log.lsn = 7;
+        assertThat(log.textsAt(fold(log.base(putOffBy(YEAR, 1, "a"))))).containsExactly("a");
+    }
+
+    @Test
+    void theChildOfASplitCorrectsWhatItHasInherited() throws IOException {
+        fold(log.put(1, "a"));
+        GroupId child = new GroupId(7);
+        KeyRange upper = new KeyRange(OneGroup.key(5), null);
+        archive.upload(
+                0,
+                putOffBy(YEAR, 6, "ahead"),
+                new ArchiveRecord.Split(log.group, log.table, ++log.lsn, child, upper),
+                mark(log.group, new KeyRange(PlacementKey.FIRST, upper.from())),
+                mark(child, upper));
+        archive.drain();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("a", "ahead");
+    }
+
+    @Test
+    void anEntryThatComesAfterItsMarkIsHeldAgainstIt() throws IOException {
+        long before = fold(log.put(1, "a"));
+        Entry ahead = putOffBy(HOUR, 1, "ahead");
+        long after = fold(log.put(2, "b"));
+        archive.upload(1, ahead);
+        assertRefused(before + SECOND);
+        assertThat(log.textsAt(after)).containsExactly("ahead", "b");
+    }
+
+    @Test
+    void aLostPartTakesTheMomentsAtWhichItsVersionsCountEarly() {
+        fold(log.put(1, "a"));
+        Pin pin = pin(fold(putOffBy(YEAR, 1, "ahead")));
+        store.objects.delete(store.names(archive.epoch().layersPrefix()).getLast());
+        archive.checkDemand = 1;
+        assertThat(archive.drain().moments().lostPins()).containsKey(pin);
+    }
+
+    @Test
+    void belowTheLevelANewTenureKeepsTheGapAndTheBackupInIt() throws IOException {
+        archive.level = FeatureLevel.ARCHIVE;
+        long before = fold(log.put(1, "a"));
+        archive.nowMicros += 20 * SECOND;
+        Pin pin = pin(fold());
+        archive.nowMicros += 5 * SECOND;
+        fold();
+        fold(putOffBy(-15 * SECOND, 2, "late"));
+        archive.nowMicros += 5 * SECOND;
+        long after = fold();
+        archive.succeed();
+        assertThat(archive.drain().windowOf(log.table).orElseThrow())
+                .matches(window -> !window.contains(pin.micros() + SECOND));
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+        assertThat(log.textsAt(after)).containsExactly("a", "late");
+    }
+
+    /** Leaves a manifest of version 1, whose window has gone on over writes that are ahead. */
+    private Pin liftBelowTheLevel() {
+        archive.level = FeatureLevel.ARCHIVE;
+        archive.upload(0, log.put(1, "a"), log.mark());
+        Pin pin = pin(archive.nowMicros);
+        archive.upload(0, putOffBy(YEAR, 1, "ahead"), putOffBy(YEAR, 2, "lifted"), log.mark());
+        archive.drain();
+        return pin;
+    }
+
+    @Test
+    void anUpgradeKeepsTheBackupsAndBeginsTheWindowAnew() throws IOException {
+        Pin pin = liftBelowTheLevel();
+        long lacking = archive.nowMicros;
+        archive.level = FeatureLevel.DATINGS;
+        archive.succeed();
+        assertRefused(lacking);
+        assertThat(log.textsAt(fold(log.put(3, "c")))).containsExactly("ahead", "lifted", "c");
+        assertRefused(lacking);
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+    }
+
+    @Test
+    void theLastMomentOfALostClusterBelowTheLevelHasItsLiftedWrites() throws IOException {
+        Pin pin = liftBelowTheLevel();
+        foldLast(archive.nowMicros + 2 * YEAR);
+
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("ahead", "lifted");
+        assertThatThrownBy(() -> log.textsAt(archive.nowMicros - SECOND))
+                .hasMessageContaining("clock");
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+    }
+
+    @Test
+    void anEpochThatBeginsDuringAJumpKeepsTheTimeOfRetention() {
+        long rightMicros = archive.nowMicros;
+        archive.inheritedMillis = rightMicros / 1000;
+        archive.epochNumber++;
+        archive.succeed();
+        archive.jump(YEAR);
+        assertThat(archive.drain().moments().retentionMicros()).isEqualTo(rightMicros);
+    }
+
+    @Test
+    void retentionCatchesUpWithAClockThatStaysAhead() {
+        RetentionClock clock = new RetentionClock(YEAR);
+        clock.tick(50 * YEAR, 0);
+        clock.tick(50 * YEAR + DAY, DAY);
+        assertThat(clock.micros()).isEqualTo(YEAR + 2 * DAY);
+        clock.tick(50 * YEAR + 36 * DAY, 35 * DAY);
+        assertThat(clock.micros()).isEqualTo(50 * YEAR);
+    }
+
+    @Test
+    void aTableWhoseFirstLeaderAloneIsBehindGivesNoMomentBeforeTheNextMark() throws IOException {
+        long created = archive.nowMicros;
+        archive.createdMillis = created / 1000;
+        log.name();
+        long after = fold(putOffBy(-HOUR, 1, "behind"));
+
+        assertRefused(created);
+        assertThat(log.textsAt(after)).containsExactly("behind");
+    }
+
+    @Test
+    void aLaterBaseWithTheTimestampsOfAJumpTakesNoMomentSinceItsCorrection() throws IOException {
+        fold(log.put(1, "a"));
+        Entry ahead = putOffBy(HOUR, 1, "ahead");
+        long corrected = fold(ahead);
+        archive.nowMicros += 30 * SECOND;
+        fold();
+        archive.contradictions.add(new Contradiction(log.group, log.lsn));
+        archive.drain();
+        fold(log.base(ahead));
+
+        assertThat(log.textsAt(corrected + SECOND)).containsExactly("ahead");
+    }
+
+    @Test
+    void aLogObjectThatReadsWellLaterBringsTheDoubtsOfItsMarks() throws IOException {
+        long before = fold(log.put(1, "a"));
+        Entry ahead = log.put(1, "b");
+        long now = archive.nowMicros;
+        Dating dating = new Dating(now, new Doubt(before + 1, now, false));
+        String name =
+                archive.upload(
+                        0,
+                        ahead,
+                        new Mark(log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
+        byte[] bytes = store.objects.read(name);
+        store.replace(name, new byte[bytes.length]);
+        long after = fold(log.put(1, "c"));
+        for (int hour = 0; hour < 4; hour++) {
+            archive.nowMicros += HOUR;
+            fold();
+        }
+        assertThat(log.window().contains(after)).isFalse();
+
+        store.replace(name, bytes);
+        archive.nowMicros += HOUR;
+        fold();
+        assertThat(log.textsAt(after)).containsExactly("c");
+        assertRefused(now - 1);
+    }
+}

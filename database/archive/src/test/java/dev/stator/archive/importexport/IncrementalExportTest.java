@@ -1,0 +1,230 @@
+package dev.stator.archive.importexport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.archive.jobs.ItemSource;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.interchange.ExportRecord;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.ItemSize;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeySchema;
+import dev.stator.model.table.ScalarType;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableIdentity;
+import dev.stator.model.table.TableSchema;
+import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.importexport.BucketPath;
+import dev.stator.protocol.importexport.ExportFilter;
+import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.jobs.JobOrder;
+import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.TableMoment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The changes from the second 1 up to the second 2, wherever the export is interrupted. */
+class IncrementalExportTest {
+    private static final KeySchema KEY = KeySchema.of(new KeyAttribute("pk", ScalarType.S));
+    private static final TableDescriptor TABLE =
+            new TableDescriptor(
+                    new TableIdentity("123456789012", "orders", new TableId(7), 0),
+                    TableStatus.ACTIVE,
+                    TableSchema.of(KEY),
+                    TableSettings.of(TableSettings.Billing.onDemand(0)),
+                    List.of());
+    private static final long BEFORE_MICROS = 999_999;
+    private static final long LAST_MICROS = 1_999_999;
+
+    private final List<ItemSource.Entry> before = new ArrayList<>();
+    private final List<ItemSource.Entry> after = new ArrayList<>();
+    private final SortedMap<PlacementKey, ExportRecord> changes = new TreeMap<>();
+    private int reads;
+    private int failingRead;
+
+    IncrementalExportTest() {
+        for (int copy = 0; copy < 3; copy++) {
+            before.add(entry("same" + copy, "old", 5));
+            after.add(before.getLast());
+            change(null, entry("inserted" + copy, "new", 1_000_000), 1_000_000);
+            change(entry("deleted" + copy, "old", BEFORE_MICROS), null, LAST_MICROS);
+            change(
+                    entry("updated" + copy, "old", 5),
+                    entry("updated" + copy, "new", 1_500_000),
+                    1_500_000);
+            change(
+                    entry("rewritten" + copy, "old", 5),
+                    entry("rewritten" + copy, "old", 1_600_000),
+                    1_600_000);
+            change(null, entry("stamped ahead" + copy, "new", 9_000_000), LAST_MICROS);
+        }
+    }
+
+    private static ItemSource.Entry entry(String key, String value, long micros) {
+        Item item =
+                Item.of(Map.of("pk", new AttributeValue.S(key), "v", new AttributeValue.S(value)));
+        return new ItemSource.Entry(
+                KEY.placementKey(item), StoredItem.of(item, micros, ItemSize.of(item)));
+    }
+
+    private void change(
+            ItemSource.@Nullable Entry old, ItemSource.@Nullable Entry next, long micros) {
+        Optional<ItemSource.Entry> first = Optional.ofNullable(old);
+        Optional<ItemSource.Entry> second = Optional.ofNullable(next);
+        first.ifPresent(before::add);
+        second.ifPresent(after::add);
+        ItemSource.Entry either = first.or(() -> second).orElseThrow();
+        changes.put(
+                either.key(),
+                new ExportRecord.Changed(
+                        micros,
+                        KEY.keyOf(either.item().item()),
+                        second.map(it -> it.item().item()),
+                        first.map(it -> it.item().item())));
+    }
+
+    private ItemSource.Cursor open(TableMoment moment, KeyRange range) {
+        assertThat(moment.atMicros()).isIn(BEFORE_MICROS, LAST_MICROS);
+        Iterator<ItemSource.Entry> entries =
+                (moment.atMicros() == BEFORE_MICROS ? before : after)
+                        .stream()
+                                .filter(entry -> range.contains(entry.key()))
+                                .sorted(Comparator.comparing(ItemSource.Entry::key))
+                                .iterator();
+        return () -> {
+            if (++reads == failingRead) {
+                throw new MissingObjectException("a merged layer");
+            }
+            return entries.hasNext() ? entries.next() : null;
+        };
+    }
+
+    private List<ExportRecord> export(ExportFilter filter, Optional<PlacementKey> checkpoint)
+            throws IOException {
+        TransferSpec spec =
+                new TransferSpec.Export(
+                        new BucketPath("own", Optional.empty(), Optional.empty()),
+                        TransferSpec.Format.DYNAMODB_JSON,
+                        true,
+                        Optional.of(2_000L),
+                        Optional.of(
+                                new TransferSpec.Increment(
+                                        1_000, TransferSpec.View.NEW_AND_OLD_IMAGES)),
+                        TransferSpec.Sse.NONE,
+                        filter);
+        Transfer export =
+                new Transfer(
+                        9,
+                        TABLE,
+                        "local",
+                        "token",
+                        spec,
+                        2_000,
+                        2_000,
+                        Transfer.Outcome.inProgress(Transfer.Counts.NONE));
+        List<TableMoment> moments =
+                export.moments().stream()
+                        .map(micros -> new TableMoment(1, TABLE.id(), micros))
+                        .toList();
+        ExportRecords records =
+                new ExportRecords(
+                        this::open,
+                        new JobOrder.Export(export, moments),
+                        new JobProgress(checkpoint, 0, 0));
+        List<ExportRecord> found = new ArrayList<>();
+        for (ExportRecords.Next next = next(records); next != null; next = next(records)) {
+            next.record().ifPresent(found::add);
+        }
+        return found;
+    }
+
+    private static ExportRecords.@Nullable Next next(ExportRecords records) throws IOException {
+        try {
+            return records.next();
+        } catch (MissingObjectException _) {
+            return records.next();
+        }
+    }
+
+    /** Exports from the start and from each checkpoint, and lets each read fail in turn. */
+    private void checkEveryInterruption(
+            ExportFilter filter, SortedMap<PlacementKey, ExportRecord> wanted) throws IOException {
+        checkEveryFailure(filter, Optional.empty(), wanted.values());
+        for (PlacementKey key : changes.keySet()) {
+            checkEveryFailure(filter, Optional.of(key), wanted.tailMap(key.next()).values());
+        }
+    }
+
+    private void checkEveryFailure(
+            ExportFilter filter, Optional<PlacementKey> checkpoint, Collection<ExportRecord> wanted)
+            throws IOException {
+        failingRead = 0;
+        do {
+            failingRead++;
+            reads = 0;
+            assertThat(export(filter, checkpoint))
+                    .as("%s after %s, if read %d fails", filter.values(), checkpoint, failingRead)
+                    .containsExactlyElementsOf(wanted);
+        } while (reads >= failingRead);
+    }
+
+    @Test
+    void eachChangeAfterTheCheckpointIsThereOnceWhicheverReadFails() throws IOException {
+        checkEveryInterruption(ExportFilter.NONE, changes);
+    }
+
+    @Test
+    void aKeyConditionHoldsAfterEachCheckpointWhicheverReadFails() throws IOException {
+        for (var change : changes.entrySet()) {
+            Item keys = ((ExportRecord.Changed) change.getValue()).keys();
+            SequencedMap<String, AttributeValue> values =
+                    new TreeMap<>(Map.of(":pk", Objects.requireNonNull(keys.get("pk"))));
+            ExportFilter filter =
+                    new ExportFilter(
+                            Optional.of("pk = :pk"),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.of(values));
+
+            checkEveryInterruption(filter, new TreeMap<>(Map.ofEntries(change)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"old, 9", "new, 9", "other, 0"})
+    void aFilterTakesAChangeIfEitherImageMatches(String value, int count) throws IOException {
+        SequencedMap<String, AttributeValue> values =
+                new TreeMap<>(Map.of(":v", new AttributeValue.S(value)));
+        ExportFilter filter =
+                new ExportFilter(
+                        Optional.empty(),
+                        Optional.of("v = :v"),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(values));
+
+        assertThat(export(filter, Optional.empty())).hasSize(count);
+    }
+}

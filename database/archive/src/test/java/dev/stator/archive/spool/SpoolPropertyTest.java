@@ -1,0 +1,226 @@
+package dev.stator.archive.spool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.archive.log.LogObjectName;
+import dev.stator.archive.log.LogObjectReader;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.model.key.KeyRange;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveOrders.Reached;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.Mark;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import dev.stator.storagenode.shard.spool.Marks;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A node leads and follows some groups in turn, while its orders change, the store fails, and the
+ * power is cut. Every entry must reach the archive, unless a manifest has it already, and before
+ * any mark above it. A demand is served only when its marks are there.
+ */
+class SpoolPropertyTest extends SpoolFixture {
+    private static final int STEPS = 400;
+
+    private final List<Log> logs = List.of(new Log(1), new Log(2), new Log(3));
+    private final Map<Long, Long> readSequences = new TreeMap<>();
+    private final Set<Mark> uploadedMarks = new HashSet<>();
+
+    /** The first marks that each demand has got in this run. */
+    private final Map<Long, List<Mark>> demandedMarks = new TreeMap<>();
+
+    private Random random = new Random(0);
+    private long demand;
+
+    private static final class Log {
+        final GroupId group;
+
+        /** The entries that neither a log object nor a manifest has. */
+        final NavigableSet<Long> owed = new TreeSet<>();
+
+        /** A node gives these again when it starts. */
+        final List<LogEntry> unflushed = new ArrayList<>();
+
+        long lsn;
+        long foldedLsn;
+        boolean leads;
+
+        Log(int number) {
+            group = new GroupId(number);
+        }
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("stator.seed", 1);
+        return LongStream.range(first, first + Long.getLong("stator.seeds", 30));
+    }
+
+    @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
+    @MethodSource("seeds")
+    void everyEntryIsUploadedBeforeTheMarksAboveIt(long seed) throws IOException {
+        random = new Random(new SplittableRandom(seed).nextLong());
+        options = new SpoolOptions(true, 100 << random.nextInt(4), 1 << 20, 1 << 20);
+        start();
+        for (int step = 0; step < STEPS; step++) {
+            act(logs.get(random.nextInt(logs.size())));
+            checkUploads();
+        }
+        store = Store.ANSWERS;
+        for (int period = 0; period <= Uploader.HOLD_PERIODS; period++) {
+            passPeriod();
+        }
+        checkUploads();
+
+        assertThat(logs)
+                .flatMap(log -> log.owed)
+                .as("the entries that were never uploaded")
+                .isEmpty();
+        assertThat(spool.lostBytes()).isZero();
+        assertThat(files()).isEmpty();
+    }
+
+    private void act(Log log) throws IOException {
+        switch (random.nextInt(24)) {
+            case 0, 1, 2, 3, 4, 5, 6 -> apply(log);
+            case 7 -> log.leads = random.nextInt(3) == 0;
+            case 8 -> {
+                spool.flush();
+                logs.forEach(each -> each.unflushed.clear());
+            }
+            case 9 -> spool.write();
+            case 10 ->
+                    store =
+                            random.nextInt(3) > 0
+                                    ? Store.ANSWERS
+                                    : random.nextBoolean() ? Store.IS_AWAY : Store.LOSES_ANSWERS;
+            case 11, 12 -> nowNanos += random.nextLong(PERIOD_NANOS);
+            case 13, 14 -> order(log);
+            case 15 -> {
+                if (random.nextInt(3) == 0) {
+                    cutPower();
+                }
+            }
+            default -> step();
+        }
+    }
+
+    private void apply(Log log) {
+        log.lsn += !log.leads && random.nextInt(10) == 0 ? 3 : 1; // A snapshot skips entries.
+        LogEntry entry =
+                new LogEntry(log.lsn, Ballot.NONE, LogEntry.Kind.BALLOT_START, new byte[0]);
+        spool.give(log.group, TABLE.value(), entry, log.leads);
+        log.unflushed.add(entry);
+        log.owed.add(log.lsn);
+    }
+
+    private void step() {
+        try {
+            var _ = uploader.step(nowNanos);
+        } catch (IOException e) {
+            assertThat(e).hasMessage("no answer");
+        }
+    }
+
+    /** The manifest has more of one group, by the uploads of other nodes. */
+    private void order(Log log) {
+        log.foldedLsn = random.nextLong(log.foldedLsn, log.lsn + 1);
+        log.owed.headSet(log.foldedLsn, true).clear();
+        demand += random.nextInt(2);
+        List<Reached> told =
+                logs.stream()
+                        .map(each ->
+                                new Reached(
+                                        each.group,
+                                        random.nextInt(10) == 0 ? Reached.HOLE : each.foldedLsn))
+                        .toList();
+        Optional<ArchiveOrders.Folded> folded =
+                Optional.of(new ArchiveOrders.Folded(told)).filter(_ -> random.nextInt(8) > 0);
+        uploader.obey(
+                new ArchiveOrders(
+                        1,
+                        true,
+                        List.of(),
+                        List.of(),
+                        demand,
+                        Optional.of(new ArchiveOrders.Detail(folded, List.of()))));
+    }
+
+    private void cutPower() throws IOException {
+        disk.crashLosingUnsynced();
+        start();
+        demandedMarks.clear();
+        for (Log log : logs) {
+            log.leads = false;
+            spool.giveAgain(log.group, TABLE, log.unflushed);
+        }
+    }
+
+    @Override
+    public void mark(Marks.Order order, Runnable then) {
+        List<Mark> given =
+                logs.stream()
+                        .filter(log -> log.leads)
+                        .map(log ->
+                                new Mark(
+                                        log.group,
+                                        TABLE,
+                                        log.lsn,
+                                        KeyRange.ALL,
+                                        order.wantedMicros(),
+                                        order.demand()))
+                        .toList();
+        given.forEach(spool::give);
+        demandedMarks.putIfAbsent(order.demand(), given);
+        then.run();
+    }
+
+    private void checkUploads() throws IOException {
+        ArchiveReport report = uploader.report();
+        for (ArchiveReport.Uploaded each : report.uploads()) {
+            for (long next = readSequences.getOrDefault(each.run(), 0L) + 1;
+                    next <= each.sequence();
+                    next++) {
+                read(new LogObjectName("c", NODE, each.run(), next));
+            }
+            readSequences.put(each.run(), each.sequence());
+        }
+        if (report.demandServed() > 0) {
+            assertThat(demandedMarks.get(report.demandServed()))
+                    .as("the marks of a served demand")
+                    .allMatch(uploadedMarks::contains);
+        }
+    }
+
+    private void read(LogObjectName name) throws IOException {
+        LogObjectReader reader =
+                new LogObjectReader(name, objects.read(name.toString()), BlockSeal.PLAIN);
+        for (ArchiveRecord record = reader.next(); record != null; record = reader.next()) {
+            Log log = logs.get((int) record.group().value() - 1);
+            if (record instanceof Mark mark) {
+                assertThat(log.owed.headSet(mark.lsn(), true))
+                        .as("the entries that %s has overtaken", mark)
+                        .isEmpty();
+                uploadedMarks.add(mark);
+            } else if (record instanceof ArchiveRecord.Entry) {
+                log.owed.remove(record.lsn());
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.stator.bootstrap.identity;
+
+import dev.stator.storageengine.disk.DamagedFileException;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.DurableFile;
+import dev.stator.storageengine.disk.FileDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * A directory in the place of one that was lost. Its node keeps its identity, and goes on counting
+ * its runs, so that the others know it; but it has forgotten what its replicas promised. The
+ * directory tells which groups may have had one, for ever: those take no part until their leaders
+ * have taken them back.
+ */
+public final class Replacement {
+    public static final String FILE_NAME = "replacement";
+
+    private static final int CONTENT_VERSION = 1;
+    private static final int CONTENT_BYTES = Integer.BYTES + Long.BYTES;
+
+    /** Earlier programs would let such replicas vote, and refuse a directory of this level. */
+    private static final int LEVEL = 2;
+
+    private static final Set<String> OF_ITS_OWN =
+            Set.of(
+                    FILE_NAME,
+                    DurableFile.unfinishedName(FILE_NAME),
+                    RunHistory.FILE_NAME,
+                    DurableFile.unfinishedName(RunHistory.FILE_NAME),
+                    DurableFile.unfinishedName(NodeIdentity.FILE_NAME),
+                    FileDisk.LOCK_FILE,
+                    "lost+found");
+
+    private Replacement() {}
+
+    /**
+     * Whether a file is nothing to lose, in a directory without an identity: what {@link #prepare}
+     * has begun, and what a new file system has.
+     */
+    public static boolean mayReplace(String file) {
+        return OF_ITS_OWN.contains(file);
+    }
+
+    /**
+     * Prepares a directory. What a crash leaves of that has no identity, and is prepared again.
+     *
+     * @param lastRun of the node, as far as others have heard of it
+     * @param lastGroup of which the node may have had a replica
+     */
+    public static void prepare(Disk directory, UUID node, RunHistory lastRun, long lastGroup)
+            throws IOException {
+        byte[] content =
+                ByteBuffer.allocate(CONTENT_BYTES)
+                        .putInt(CONTENT_VERSION)
+                        .putLong(lastGroup)
+                        .array();
+        new DurableFile(directory, FILE_NAME).replace(content);
+        lastRun.store(directory);
+        NodeIdentity identity = new NodeIdentity(node, false, LEVEL);
+        new DurableFile(directory, NodeIdentity.FILE_NAME).replace(identity.encode());
+    }
+
+    /** The last group whose replica the node may have lost; empty in any other directory. */
+    public static OptionalLong lastGroupLost(Disk directory) throws IOException {
+        Optional<byte[]> content = new DurableFile(directory, FILE_NAME).read();
+        if (content.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(content.get());
+        if (bytes.remaining() != CONTENT_BYTES || bytes.getInt() != CONTENT_VERSION) {
+            throw new DamagedFileException(FILE_NAME, "its version is not known");
+        }
+        return OptionalLong.of(bytes.getLong());
+    }
+}

@@ -1,0 +1,251 @@
+package dev.stator.bootstrap.join;
+
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.Inquiry;
+import dev.stator.bootstrap.formation.Inquiry.Activity;
+import dev.stator.bootstrap.formation.Inquiry.InCluster;
+import dev.stator.bootstrap.identity.NodeIdentity;
+import dev.stator.bootstrap.identity.OlderCopyException;
+import dev.stator.bootstrap.join.EntryPort.Next;
+import dev.stator.bootstrap.join.EntryPort.Reply;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.replication.NodeId;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the {@link Inquiry} of a starting node, and refuses the start by {@link StartRules}. An
+ * unreachable node raises no objection, so the nodes of a cluster can start in any order.
+ */
+final class StartCheck implements Standing.Check {
+    private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
+
+    /** A member asks at most this many nodes. One node that hears a namesake is enough. */
+    private static final int ASKED_BY_MEMBER_MAX = 16;
+
+    /** A node that hangs delays the start of a member by this time. */
+    private static final long MEMBER_WAIT_MILLIS_MAX = 2_500;
+
+    private static final long NEWCOMER_WAIT_MILLIS_MAX = 5_000;
+
+    /**
+     * A refusal must be confirmed after this time, because a newer list of nodes may be on its way.
+     */
+    private static final long CONFIRM_AFTER_MILLIS = 300;
+
+    /** A silent connection times out within this many inquiries. */
+    private static final int INQUIRIES_MAX = 6;
+
+    private final EntryConfig config;
+    private final IdentityFiles directory;
+    private final EntryPort port;
+
+    /** Whether a node closed the connection on the last inquiry, as earlier versions do. */
+    private boolean isUnanswered;
+
+    StartCheck(EntryConfig config, IdentityFiles directory, EntryPort port) {
+        this.config = config;
+        this.directory = directory;
+        this.port = port;
+    }
+
+    @Override
+    public void run(Next<Standing> then) throws IOException {
+        Optional<NodeIdentity> identity = directory.identity();
+        Optional<NodeId> node = identity.map(NodeIdentity::nodeId);
+        Optional<Genesis> genesis = directory.genesis();
+        if (identity.isEmpty() || genesis.isEmpty()) {
+            judge(
+                    new StartRules(config, node, Optional.empty(), directory.isUnused()),
+                    configured(),
+                    then);
+            return;
+        }
+        NodeId self = node.orElseThrow();
+        KnownNodes known = KnownNodes.open(directory.disk(), genesis.get());
+        known.checkNameOf(config, self);
+        NodeList nodes = known.present();
+        boolean isListed = nodes.find(self).isPresent();
+        if (isListed && identity.get().level() < FeatureLevel.START_INQUIRY) {
+            then.accept(Standing.UNCHECKED);
+            return;
+        }
+        StartRules.Membership membership =
+                new StartRules.Membership(genesis.get().clusterId(), nodes.version(), isListed);
+        judge(
+                new StartRules(config, node, Optional.of(membership), false),
+                isListed ? askedByMember(nodes, self) : configured(),
+                then);
+    }
+
+    /** Returns the names of the other nodes of the configuration, by their addresses. */
+    private Map<String, String> configured() {
+        Map<String, String> others = new LinkedHashMap<>();
+        config.nodes().forEach(other -> others.put(other.rpc(), other.name()));
+        others.remove(config.self().rpc());
+        return others;
+    }
+
+    /**
+     * Returns the nodes that a member asks. Its own last address comes first: if this directory is
+     * a copy, the original answers there.
+     */
+    private Map<String, String> askedByMember(NodeList nodes, NodeId self) {
+        Map<String, String> all = new LinkedHashMap<>();
+        nodes.find(self).ifPresent(own -> addListed(all, own));
+        all.putAll(configured());
+        nodes.nodes().forEach(other -> addListed(all, other));
+        all.remove(config.self().rpc());
+        all.keySet().retainAll(all.keySet().stream().limit(ASKED_BY_MEMBER_MAX).toList());
+        return all;
+    }
+
+    private static void addListed(Map<String, String> all, ClusterNode listed) {
+        if (!listed.rpc().isEmpty()) {
+            all.putIfAbsent(listed.rpc(), listed.name());
+        }
+    }
+
+    private void judge(StartRules rules, Map<String, String> others, Next<Standing> then) {
+        askUntilCertain(
+                rules,
+                others,
+                1,
+                answers -> {
+                    if (rules.refusal(answers).isEmpty()) {
+                        then.accept(standing(rules, answers));
+                        return;
+                    }
+                    Next<List<InCluster>> confirmed =
+                            again ->
+                                    then.accept(standing(rules, again.isEmpty() ? answers : again));
+                    port.after(
+                            TimeUnit.MILLISECONDS.toNanos(CONFIRM_AFTER_MILLIS),
+                            () -> askUntilCertain(rules, others, 1, confirmed));
+                });
+    }
+
+    private Standing standing(StartRules rules, List<InCluster> answers) throws IOException {
+        Optional<String> refusal = rules.refusal(answers);
+        if (refusal.isPresent()) {
+            throw StartRefusedException.notInCluster(refusal.get());
+        }
+        if (rules.membership().isPresent()) {
+            refuseOlderCopy(rules, answers);
+        }
+        if (rules.ofOwnCluster(answers).isEmpty()) {
+            return isUnanswered ? Standing.UNCHECKED : Standing.UNKNOWN;
+        }
+        return rules.isListed(answers) ? Standing.LISTED : Standing.UNLISTED;
+    }
+
+    /** The mark is the one trace of this refusal: the witness may be down at the next start. */
+    private void refuseOlderCopy(StartRules rules, List<InCluster> answers) throws IOException {
+        directory.checkNotForgetful();
+        Optional<String> witness =
+                directory.runs().flatMap(runs -> rules.witnessOfLaterRun(answers, runs));
+        if (witness.isPresent()) {
+            String reason =
+                    "node '%s' has seen a start of this node that its directory does not record"
+                            .formatted(witness.get());
+            try {
+                directory.markForgetful(reason);
+            } catch (IOException e) {
+                LOG.error("the directory could not be marked as an older copy: {}", e.getMessage());
+            }
+            throw new OlderCopyException(reason);
+        }
+    }
+
+    /**
+     * Repeats the inquiry while a namesake is silent, because it may have lost power or may only
+     * pause.
+     */
+    private void askUntilCertain(
+            StartRules rules, Map<String, String> others, int attempt, Next<List<InCluster>> then) {
+        long waitMillis =
+                rules.membership().isPresent() ? MEMBER_WAIT_MILLIS_MAX : NEWCOMER_WAIT_MILLIS_MAX;
+        Next<List<InCluster>> answered =
+                answers -> {
+                    List<Activity> heard =
+                            rules.ofOwnCluster(answers).stream().map(InCluster::activity).toList();
+                    if (heard.contains(Activity.RUNNING)
+                            || !heard.contains(Activity.SILENT)
+                            || attempt == INQUIRIES_MAX) {
+                        then.accept(answers);
+                    } else {
+                        askUntilCertain(rules, others, attempt + 1, then);
+                    }
+                };
+        new Round(answered).ask(others, waitMillis);
+    }
+
+    /** One inquiry to each node. It ends with the last reply, or when its time is up. */
+    private final class Round {
+        private final Next<List<InCluster>> then;
+
+        /** The answers by the order in which the nodes were asked. */
+        private final SortedMap<Integer, InCluster> answers = new TreeMap<>();
+
+        private int pending;
+        private boolean isOver;
+
+        Round(Next<List<InCluster>> then) {
+            this.then = then;
+        }
+
+        void ask(Map<String, String> others, long waitMillis) {
+            byte[] question = new Inquiry.Ask(config.name()).encode();
+            isUnanswered = false;
+            others.forEach((address, name) -> {
+                int index = pending++;
+                port.ask(name, address, question, reply -> take(index, reply));
+            });
+            port.after(others.isEmpty() ? 0 : TimeUnit.MILLISECONDS.toNanos(waitMillis), this::end);
+        }
+
+        private void take(int index, Reply reply) throws IOException {
+            if (isOver) {
+                return;
+            }
+            switch (reply) {
+                case Reply.Answer(var content) -> read(index, content.toArray());
+                case Reply.HungUp() -> isUnanswered = true;
+                case Reply.Unreachable(String reason) ->
+                        LOG.debug("an inquiry has no answer: {}", reason);
+            }
+            pending--;
+            if (pending == 0) {
+                end();
+            }
+        }
+
+        private void read(int index, byte[] answer) {
+            try {
+                if (Inquiry.decode(answer) instanceof InCluster member) {
+                    answers.put(index, member);
+                }
+            } catch (MalformedEncodingException e) {
+                LOG.warn("an answer that cannot be read: {}", e.getMessage());
+            }
+        }
+
+        private void end() throws IOException {
+            if (!isOver) {
+                isOver = true;
+                then.accept(List.copyOf(answers.values()));
+            }
+        }
+    }
+}

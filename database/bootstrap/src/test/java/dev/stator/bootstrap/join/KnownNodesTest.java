@@ -1,0 +1,39 @@
+package dev.stator.bootstrap.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.replication.NodeId;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.MemoryDisk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class KnownNodesTest {
+    @Test
+    void onlyALaterListIsTakenAndItOutlastsARestart() throws IOException {
+        Genesis genesis =
+                new Genesis(
+                        new UUID(1, 2),
+                        List.of(new Genesis.Founder("a", "a", new NodeId(0, 1))),
+                        1);
+        Disk disk = new MemoryDisk();
+        KnownNodes nodes = KnownNodes.open(disk, genesis);
+        NodeList first = nodes.present();
+        NodeList second = first.adding(new ClusterNode(new NodeId(0, 2), "b"));
+        List<NodeList> told = new ArrayList<>();
+        nodes.follow(told::add);
+
+        nodes.take(second);
+        nodes.take(first);
+
+        assertThat(told).containsExactly(first, second);
+        assertThat(nodes.present()).isEqualTo(second);
+        assertThat(KnownNodes.open(disk, genesis).present()).isEqualTo(second);
+    }
+}

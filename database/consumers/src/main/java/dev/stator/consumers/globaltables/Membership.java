@@ -1,0 +1,419 @@
+package dev.stator.consumers.globaltables;
+
+import static dev.stator.api.rules.SharedTables.globalOf;
+
+import dev.stator.api.rules.ReplicaChanges;
+import dev.stator.api.rules.SharedTables;
+import dev.stator.consumers.streams.ConsumerPort;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.GlobalTable.Fault;
+import dev.stator.model.table.GlobalTable.Replica;
+import dev.stator.model.table.GlobalTable.Status;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.globaltables.GlobalTableState;
+import dev.stator.protocol.globaltables.PeerAnswer;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.ReplicaChange;
+import dev.stator.protocol.globaltables.ReplicaProgress;
+import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.globaltables.ChangeReplicasRequest;
+import dev.stator.router.operations.tables.GlobalChanges;
+import dev.stator.router.routing.RouterLimits;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves one replica of a global table through its states, and keeps its record in line with what
+ * the peers say. {@link ReplicaChanges} has the rules; a repeated or late step does no harm.
+ *
+ * <pre>
+ * CREATING        until every peer has seeded it, and it has begun to send to every peer
+ * ACTIVE          if it is the first replica, it creates those that are CREATING and missing
+ * DELETING,       it waits until its writes and settings have reached every peer, tells each peer,
+ * DISASSOCIATING  and is then deleted or becomes regional
+ * </pre>
+ *
+ * A peer's {@code Removed} makes it regional, unless it has handed all its writes over. Silence and
+ * {@code Missing} do nothing.
+ */
+public final class Membership {
+    /** Lets the writes finish that a router had admitted before the replica stopped serving. */
+    private static final long LAST_WRITES_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(RouterLimits.DEFAULT.deadlineMillis());
+
+    /** A description that contradicts the record for this long is not merely an old one. */
+    static final long CONTRADICTION_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ConsumerPort port;
+    private final Peers peers;
+
+    /** The peers that know that this replica has left. */
+    private final Set<String> toldOfLeaving = new TreeSet<>();
+
+    /** The peers for which a call is open. An unreachable one must not hold up other steps. */
+    private final Set<String> called = new TreeSet<>();
+
+    /** Since when a peer says that it is ACTIVE although the record has it as leaving. */
+    private final Map<String, Long> contradictedSinceNanos = new TreeMap<>();
+
+    private @Nullable Long lastWriteNanos;
+
+    /** How often the progress had been saved after the last write. No wall clock is involved. */
+    private long lastWriteSaves = Long.MAX_VALUE;
+
+    private boolean isChanging;
+    private boolean isDuplicate;
+    private String lastWarning = "";
+
+    public Membership(ConsumerPort port, Peers peers) {
+        this.port = port;
+        this.peers = peers;
+    }
+
+    /** Takes whether a peer knows another cluster as this region. */
+    void setDuplicate(boolean is) {
+        isDuplicate = is;
+    }
+
+    /**
+     * Begins what is due, and returns at once.
+     *
+     * @param told the last answer of each peer, by the id of its replica
+     */
+    public void step(
+            GlobalTableState state, ReplicaProgress own, Map<String, PeerAnswer.Description> told) {
+        TableDescriptor table = state.table();
+        GlobalTable global = globalOf(table);
+        boolean isReady = state.isDefined() && table.status() == TableStatus.ACTIVE;
+        List<ReplicaChange> changes = fromPeers(table, told);
+        ReplicaChange end = new ReplicaChange.Remove(global.own().id());
+        Optional<Replica> remover =
+                global.peers().stream()
+                        .filter(peer -> told.get(peer.id()) instanceof PeerAnswer.Removed)
+                        .findFirst();
+        boolean wasRemoved =
+                remover.isPresent()
+                        || changes.stream().anyMatch(ReplicaChange.FollowRemoval.class::isInstance);
+        if (global.own().status().isLeaving() && !(wasRemoved && mustMarkHandover(table))) {
+            if (table.status() == TableStatus.ACTIVE && leave(table, own, told)) {
+                changes.addFirst(end);
+            }
+        } else if (remover.isPresent()) {
+            changes.add(removal(global.own().id(), remover.get()));
+        } else if (isReady && isSeeded(global, own, told)) {
+            changes.add(new ReplicaChange.Mark(global.own().id(), Status.ACTIVE));
+        }
+        if (port.featureLevel() >= FeatureLevel.FAILBACK) {
+            changes.addAll(notes(global, told));
+        }
+        changes.stream()
+                .filter(change -> hasEffect(table, change))
+                .findFirst()
+                .ifPresent(change -> make(table, change));
+        if (isReady && global.decides()) {
+            createMissing(table, told);
+        }
+    }
+
+    private ReplicaChange removal(String id, Replica toldBy) {
+        return port.featureLevel() < FeatureLevel.FAILBACK
+                ? new ReplicaChange.Remove(id)
+                : new ReplicaChange.FollowRemoval(id, toldBy.region());
+    }
+
+    /** Returns what descriptions are to say of the replicas. Silence changes nothing. */
+    private List<ReplicaChange> notes(
+            GlobalTable global, Map<String, PeerAnswer.Description> told) {
+        List<ReplicaChange> notes = new ArrayList<>();
+        boolean isRefused = isDuplicate;
+        for (Replica peer : global.peers()) {
+            Optional<TableDescriptor> table = tableOf(peer, told);
+            if (table.isPresent()) {
+                GlobalTable theirs = globalOf(table.get());
+                // A replica that is still UPDATING has begun the last change at most.
+                long reached =
+                        theirs.intent() == null
+                                ? 0
+                                : Math.max(
+                                        table.get().status() == TableStatus.ACTIVE
+                                                ? theirs.generation()
+                                                : Math.min(
+                                                        theirs.generation(),
+                                                        peer.reachedGeneration()),
+                                        1);
+                notes.add(
+                        new ReplicaChange.Note(
+                                peer.id(),
+                                reached,
+                                theirs.isRefusedBy(global) ? Fault.REFUSED : Fault.NONE));
+                isRefused |= global.isRefusedBy(theirs);
+            } else if (told.get(peer.id()) instanceof PeerAnswer.Missing
+                    && peer.status() == Status.ACTIVE) {
+                notes.add(
+                        new ReplicaChange.Note(peer.id(), peer.reachedGeneration(), Fault.MISSING));
+            }
+        }
+        if (isRefused || told.size() == global.peers().size()) {
+            notes.add(
+                    new ReplicaChange.Note(
+                            global.own().id(), 0, isRefused ? Fault.REFUSED : Fault.NONE));
+        }
+        return notes;
+    }
+
+    /** Returns what the peers' descriptions may call for. Removals come first. */
+    private List<ReplicaChange> fromPeers(
+            TableDescriptor table, Map<String, PeerAnswer.Description> told) {
+        List<ReplicaChange> changes = new ArrayList<>();
+        List<ReplicaChange> marks = new ArrayList<>();
+        List<TableDescriptor> sources = new ArrayList<>();
+        for (Replica peer : globalOf(table).peers()) {
+            if (told.get(peer.id()) instanceof PeerAnswer.Left) {
+                // A replica that leaves by itself says so first, so an operator has removed this
+                // one.
+                boolean isExpected =
+                        peer.status().isLeaving()
+                                || (globalOf(table).own().status().isLeaving()
+                                        && !mustMarkHandover(table));
+                changes.add(
+                        isExpected
+                                ? new ReplicaChange.Remove(peer.id())
+                                : removal(peer.id(), peer));
+            }
+            tableOf(peer, told)
+                    .ifPresent(theirs -> {
+                        changes.add(new ReplicaChange.Learn(theirs));
+                        mark(peer, theirs).ifPresent(marks::add);
+                        if (!globalOf(theirs).isRefusedBy(globalOf(table))) {
+                            sources.add(theirs);
+                        }
+                    });
+        }
+        changes.addAll(marks);
+        // Among equal generations the earliest replica wins.
+        sources.stream()
+                .max(Comparator.comparingLong(source -> globalOf(source).generation()))
+                .ifPresent(source -> changes.add(new ReplicaChange.Follow(source)));
+        sources.stream()
+                .max(Comparator.comparingLong(source -> globalOf(source).capacityMillis()))
+                .filter(source ->
+                        globalOf(source).capacityMillis() > globalOf(table).capacityMillis())
+                .ifPresent(source -> changes.add(new ReplicaChange.Follow(source)));
+        return changes;
+    }
+
+    /** Returns the peer's table, if it has described itself and not another replica. */
+    private static Optional<TableDescriptor> tableOf(
+            Replica peer, Map<String, PeerAnswer.Description> told) {
+        if (!(told.get(peer.id()) instanceof PeerAnswer.Replica described)) {
+            return Optional.empty();
+        }
+        GlobalTable global = described.table().settings().global();
+        boolean isPeer =
+                global != null
+                        && global.region().equals(peer.region())
+                        && global.replicaIn(peer.region())
+                                .filter(own -> own.id().equals(peer.id()))
+                                .isPresent();
+        return isPeer ? Optional.of(described.table()) : Optional.empty();
+    }
+
+    private Optional<ReplicaChange> mark(Replica peer, TableDescriptor theirs) {
+        Status status = globalOf(theirs).own().status();
+        boolean isDue;
+        if (peer.status().isLeaving() && !status.isLeaving()) {
+            isDue =
+                    port.nowNanos()
+                                    - contradictedSinceNanos.computeIfAbsent(
+                                            peer.id(), _ -> port.nowNanos())
+                            >= CONTRADICTION_NANOS;
+        } else {
+            contradictedSinceNanos.remove(peer.id());
+            // A new replica is UPDATING until all its routers serve it.
+            isDue = status.isLeaving() || theirs.status() == TableStatus.ACTIVE;
+        }
+        return isDue ? Optional.of(new ReplicaChange.Mark(peer.id(), status)) : Optional.empty();
+    }
+
+    private static boolean isSeeded(
+            GlobalTable global, ReplicaProgress own, Map<String, PeerAnswer.Description> told) {
+        return global.peers().stream()
+                .allMatch(peer ->
+                        own.toPeer(peer.id()).isPresent()
+                                && told.get(peer.id()) instanceof PeerAnswer.Replica described
+                                && hasSeeded(described.progress(), global.own().id(), own));
+    }
+
+    /** A peer that has not seen this term may have seeded a state that this replica has lost. */
+    private static boolean hasSeeded(ReplicaProgress peer, String ownId, ReplicaProgress own) {
+        return !own.terms().isEmpty()
+                && peer.toPeer(ownId)
+                        .filter(sent ->
+                                sent.isSeeded()
+                                        && sent.seenTerm() == own.terms().getLast().id()
+                                        && sent.epoch() == peer.epoch())
+                        .isPresent();
+    }
+
+    private void createMissing(TableDescriptor table, Map<String, PeerAnswer.Description> told) {
+        if (globalOf(table).peers().stream()
+                .flatMap(peer -> tableOf(peer, told).stream())
+                .anyMatch(theirs -> refusesWrites(theirs, table))) {
+            return;
+        }
+        for (Replica peer : globalOf(table).peers()) {
+            if (peer.status() == Status.CREATING
+                    && told.get(peer.id()) instanceof PeerAnswer.Missing) {
+                call(
+                        table,
+                        peer,
+                        new PeerCall.CreateReplica(
+                                GlobalChanges.target(table, peer), SharedTables.of(table)));
+            }
+        }
+    }
+
+    /** Tells the peers once all have the last writes. Returns whether none is left to be told. */
+    private boolean leave(
+            TableDescriptor table, ReplicaProgress own, Map<String, PeerAnswer.Description> told) {
+        if (lastWriteNanos == null) {
+            boolean keepsItems = globalOf(table).own().status() == Status.DISASSOCIATING;
+            lastWriteNanos = port.nowNanos() + (keepsItems ? 0 : LAST_WRITES_NANOS);
+        }
+        if (port.nowNanos() - lastWriteNanos >= 0) {
+            lastWriteSaves = Math.min(lastWriteSaves, own.saves());
+        }
+        List<Replica> waiting =
+                globalOf(table).peers().stream()
+                        .filter(peer -> !toldOfLeaving.contains(peer.id()))
+                        .filter(peer ->
+                                told.get(peer.id()) == null
+                                        || told.get(peer.id()) instanceof PeerAnswer.Replica)
+                        .toList();
+        if (!waiting.isEmpty()
+                && waiting.stream()
+                        .allMatch(peer ->
+                                tableOf(peer, told)
+                                        .filter(theirs -> hasSettings(theirs, table))
+                                        .filter(theirs ->
+                                                hasWrites(peer, own)
+                                                        || refusesWrites(theirs, table))
+                                        .isPresent())) {
+            if (mustMarkHandover(table)) {
+                make(table, new ReplicaChange.Intend(0, GlobalTable.Intent.LEAVING));
+            } else {
+                waiting.forEach(peer ->
+                        call(table, peer, new PeerCall.Leave(GlobalChanges.target(table, peer))));
+            }
+        }
+        return waiting.isEmpty();
+    }
+
+    /** Until then, a peer's {@code Removed} can only be the work of an operator. */
+    private boolean mustMarkHandover(TableDescriptor table) {
+        return port.featureLevel() >= FeatureLevel.FAILBACK && !globalOf(table).hasHandedOver();
+    }
+
+    private boolean hasWrites(Replica peer, ReplicaProgress own) {
+        return own.toPeer(peer.id())
+                .filter(sent -> sent.arrivedUpToSaves() > lastWriteSaves)
+                .isPresent();
+    }
+
+    /** The writes of a replica that was restored from old copies would never arrive. */
+    private static boolean refusesWrites(TableDescriptor peer, TableDescriptor table) {
+        return globalOf(table).isRefusedBy(globalOf(peer));
+    }
+
+    private static boolean hasSettings(TableDescriptor peer, TableDescriptor table) {
+        return globalOf(peer).own().status() == Status.DELETING
+                || globalOf(peer).generation() >= globalOf(table).generation();
+    }
+
+    private boolean hasEffect(TableDescriptor table, ReplicaChange change) {
+        try {
+            return !ReplicaChanges.apply(
+                            table,
+                            ReplicaChanges.idOf(table),
+                            change,
+                            port.wallMillis(),
+                            port.featureLevel())
+                    .equals(table);
+        } catch (ApiException e) {
+            warn(table, "cannot follow another region", e.error());
+            return false;
+        }
+    }
+
+    private void make(TableDescriptor table, ReplicaChange change) {
+        if (isChanging) {
+            return;
+        }
+        isChanging = true;
+        port.requestsIn(globalOf(table).region())
+                .run(
+                        table.accountId(),
+                        new ChangeReplicasRequest(table.name(), ReplicaChanges.idOf(table), change),
+                        _ -> isChanging = false,
+                        error -> {
+                            isChanging = false;
+                            if (!(error instanceof ApiError.ResourceNotFound)) {
+                                warn(table, "cannot change its replicas", error);
+                            }
+                        });
+    }
+
+    private void call(TableDescriptor table, Replica peer, PeerCall.Control call) {
+        if (!called.add(peer.id())) {
+            return;
+        }
+        peers.call(
+                peer.region(),
+                call,
+                answer -> {
+                    called.remove(peer.id());
+                    if (answer instanceof PeerAnswer.Removed) {
+                        toldOfLeaving.add(peer.id());
+                    }
+                },
+                error -> {
+                    called.remove(peer.id());
+                    warn(
+                            table,
+                            "cannot "
+                                    + (call instanceof PeerCall.Leave ? "leave" : "create")
+                                    + " the replica in "
+                                    + peer.region(),
+                            error);
+                });
+    }
+
+    /** Logs a failure once, although the step is retried. */
+    private void warn(TableDescriptor table, String what, ApiError error) {
+        String warning =
+                "The global table "
+                        + table.name()
+                        + " of account "
+                        + table.accountId()
+                        + " "
+                        + what
+                        + ": "
+                        + error.message();
+        if (!warning.equals(lastWarning)) {
+            lastWarning = warning;
+            port.warn(warning);
+        }
+    }
+}

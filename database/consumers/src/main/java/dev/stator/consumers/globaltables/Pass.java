@@ -1,0 +1,135 @@
+package dev.stator.consumers.globaltables;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.globaltables.LinkState;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Brings a peer every item and tombstone that is higher here. Several ranges of keys are compared
+ * at once, each page by page, and one that fails leaves its turn to the others.
+ *
+ * <p>It is done when no range is left, and the cursors have passed a mark that was set after that.
+ */
+final class Pass {
+    private final Comparison.Scope scope;
+    private final LinkState.Pass order;
+    private final List<Range> ranges = new ArrayList<>();
+    private int running;
+    private long endMark = Long.MAX_VALUE;
+    private boolean isClosed;
+
+    private final class Range implements Comparison.Owner {
+        private final Retries retries = new Retries(scope.replica().context.port);
+
+        /** The findings of a page are counted once, however often their healing fails. */
+        private final Set<PlacementKey> reported = new TreeSet<>();
+
+        private KeyRange left;
+        private boolean isBusy;
+
+        Range(KeyRange left) {
+            this.left = left;
+        }
+
+        void start() {
+            isBusy = true;
+            running++;
+            Runnable compare = () -> new Comparison(scope, order, left, this).start();
+            if (order.kind() == LinkState.Kind.DAILY) {
+                scope.replica().context.paceDaily(compare);
+            } else {
+                compare.run();
+            }
+        }
+
+        @Override
+        public boolean isClosed() {
+            return isClosed;
+        }
+
+        @Override
+        public boolean isNewFinding(PlacementKey key) {
+            return reported.add(key);
+        }
+
+        @Override
+        public void compared(Optional<PlacementKey> next) {
+            Invariants.check(
+                    isBusy && next.map(key -> key.compareTo(left.from()) > 0).orElse(true),
+                    "a range shrinks by a page that was compared",
+                    left,
+                    next);
+            running--;
+            isBusy = false;
+            retries.succeeded();
+            reported.clear();
+            next.filter(left::contains)
+                    .ifPresentOrElse(
+                            key -> left = new KeyRange(key, left.to()), () -> ranges.remove(this));
+            tick();
+        }
+
+        @Override
+        public void failed(ApiError error) {
+            running--;
+            ranges.remove(this);
+            ranges.add(this);
+            scope.replica().context.port.after(retries.failed(error), this::retry);
+            tick();
+        }
+
+        private void retry() {
+            isBusy = false;
+            tick();
+        }
+    }
+
+    Pass(Comparison.Scope scope, LinkState.Pass order) {
+        this.scope = scope;
+        this.order = order;
+        order.left().forEach(range -> ranges.add(new Range(range)));
+    }
+
+    static List<KeyRange> rangesOf(LinkState.Kind kind) {
+        return KeyRange.splitEvenly(kind == LinkState.Kind.DAILY ? 1 : 8);
+    }
+
+    void close() {
+        isClosed = true;
+    }
+
+    /** Returns the order from which another term can continue. */
+    LinkState.Pass checkpoint() {
+        return order.withLeft(ranges.stream().map(range -> range.left).toList());
+    }
+
+    boolean isDone() {
+        return scope.sender().passed().number() >= endMark;
+    }
+
+    Optional<String> cause() {
+        return ranges.stream().flatMap(range -> range.retries.lastingCause().stream()).findFirst();
+    }
+
+    void tick() {
+        if (isClosed || !scope.peer().isReady()) {
+            return;
+        }
+        if (ranges.isEmpty() && endMark == Long.MAX_VALUE) {
+            endMark = scope.sender().wantMark();
+        }
+        int runningMax = order.kind().verifies() ? 2 : 8;
+        for (Range range : List.copyOf(ranges)) {
+            if (!range.isBusy && running < runningMax) {
+                range.start();
+            }
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package dev.stator.consumers.globaltables;
+
+import dev.stator.protocol.globaltables.PeerCall.ApplyWrites;
+import dev.stator.protocol.items.VersionedItem;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Bounds the items that have been read and not yet acknowledged, by their encoded size.
+ *
+ * <p>The regions have equal shares, so one that is slow holds up no other. Within a region, each
+ * table's stream may take half, and all passes share one account. Whoever holds nothing may exceed
+ * a share by one page, but never the total.
+ */
+final class SendMemory {
+    /** The largest reservation: a page that is full but for one byte, and the largest item. */
+    static final int PAGE_BYTES_MAX = ApplyWrites.BYTES_MAX + (512 << 10);
+
+    /** What an item takes besides its key and attributes. */
+    private static final int ITEM_BYTES = 64;
+
+    private final long capacityBytes;
+    private final Map<String, Region> regions = new TreeMap<>();
+    private final SequencedSet<Account> waiting = new LinkedHashSet<>();
+    private int shares = 1;
+    private long heldBytes;
+    private boolean isServing;
+    private boolean servesAgain;
+
+    private record Request(int bytes, Consumer<Reservation> granted) {}
+
+    private final class Region {
+        private final String name;
+        private final Account passes = new Account(this);
+        private long bytes;
+
+        Region(String name) {
+            this.name = name;
+        }
+    }
+
+    /** Those who wait in one account are served in order. */
+    final class Account {
+        private final Region region;
+        private final Deque<Request> requests = new ArrayDeque<>();
+        private long bytes;
+
+        private Account(Region region) {
+            this.region = region;
+        }
+
+        /** Calls back once, at once or later. The receiver must release what it gets. */
+        void reserve(int wantedBytes, Consumer<Reservation> granted) {
+            requests.add(new Request(Math.min(wantedBytes, PAGE_BYTES_MAX), granted));
+            waiting.add(this);
+            serve();
+        }
+
+        private void add(long more) {
+            bytes += more;
+            region.bytes += more;
+            heldBytes += more;
+        }
+    }
+
+    final class Reservation {
+        private final Account account;
+        private long bytes;
+
+        private Reservation(Account account, long bytes) {
+            this.account = account;
+            this.bytes = bytes;
+            account.add(bytes);
+        }
+
+        void shrinkTo(List<VersionedItem> items) {
+            long neededBytes =
+                    items.stream().mapToLong(item -> ITEM_BYTES + item.sizeBytes()).sum();
+            if (neededBytes < bytes) {
+                account.add(neededBytes - bytes);
+                bytes = neededBytes;
+                serve();
+            }
+        }
+
+        void release() {
+            shrinkTo(List.of());
+        }
+    }
+
+    SendMemory(long capacityBytes) {
+        this.capacityBytes = Math.max(capacityBytes, PAGE_BYTES_MAX);
+    }
+
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    void divideAmong(int regionCount) {
+        shares = Math.max(1, regionCount);
+    }
+
+    Account openStream(String region) {
+        return new Account(regions.computeIfAbsent(region, Region::new));
+    }
+
+    Account ofPasses(String region) {
+        return regions.computeIfAbsent(region, Region::new).passes;
+    }
+
+    private void serve() {
+        servesAgain = true;
+        if (isServing) {
+            return;
+        }
+        isServing = true;
+        while (servesAgain && !waiting.isEmpty()) {
+            servesAgain = false;
+            serveEachOnce();
+        }
+        isServing = false;
+    }
+
+    /** A request that does not fit is not overtaken, so that large ones get their turn. */
+    private void serveEachOnce() {
+        long shareBytes = capacityBytes / shares;
+        Set<String> fullRegions = new TreeSet<>();
+        for (Account account : List.copyOf(waiting)) {
+            Request request = account.requests.getFirst();
+            if (exceeds(
+                            account.bytes,
+                            request,
+                            account.equals(account.region.passes) ? shareBytes : shareBytes / 2)
+                    || fullRegions.contains(account.region.name)) {
+                continue;
+            }
+            if (exceeds(account.region.bytes, request, shareBytes)) {
+                fullRegions.add(account.region.name);
+                continue;
+            }
+            if (exceeds(heldBytes, request, capacityBytes)) {
+                return;
+            }
+            account.requests.remove();
+            waiting.remove(account);
+            if (!account.requests.isEmpty()) {
+                waiting.add(account);
+                servesAgain = true;
+            }
+            request.granted().accept(new Reservation(account, request.bytes()));
+        }
+    }
+
+    private static boolean exceeds(long held, Request request, long limit) {
+        return held > 0 && held + request.bytes() > limit;
+    }
+}

@@ -1,0 +1,356 @@
+package dev.stator.consumers.streams;
+
+import static dev.stator.router.consumertable.ConsumerTable.number;
+import static dev.stator.router.consumertable.ConsumerTable.text;
+import static dev.stator.router.consumertable.ConsumerTable.value;
+
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
+import dev.stator.router.consumertable.ConsumerTable;
+import dev.stator.router.consumertable.ConsumerTable.ItemKey;
+import dev.stator.router.consumertable.ConsumerTable.Write;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases by which one process at a time invokes a function. A replicator takes them for tables.
+ *
+ * <pre>
+ * partition key   sort key        holds
+ * leases          function/NAME   holder, a token that each claim renews, and whether the holder
+ *                                 knows the function
+ * leases          process/ID      beat, which its process raises in each round
+ * </pre>
+ *
+ * A lease is valid while its holder's item exists. Whoever has seen the same beat for {@link
+ * #EXPIRY_NANOS} deletes that item, and an id is never used again. The holder invokes only within
+ * {@link #VALID_NANOS} of sending a beat that was stored. No wall clock is involved.
+ *
+ * <p>A process that does not know a function takes its lease if nobody else does, to report that
+ * and to delete mappings. It invokes nothing, so a process that knows the function takes the lease
+ * from it at once.
+ *
+ * <p>A holder can {@linkplain #pass pass} a lease on by writing another process into it. That one
+ * claims it, or frees it if it does not know the function. No third process takes it meanwhile.
+ */
+public final class Leases {
+    static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(6);
+    static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /** How long a free lease is left to the processes that know its function. */
+    private static final long PRECEDENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** A process whose beat has stood still for so long is passed no lease. */
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int WRITES_PER_ROUND_MAX = 256;
+    private static final String PARTITION = "leases";
+    private static final String FUNCTION = "function/";
+
+    private record Lease(String holder, String token, boolean knowsFunction) {}
+
+    private record Sighting(long beat, long sinceNanos) {}
+
+    private final ConsumerPort port;
+    private final ConsumerTable table;
+    private final String runId;
+    private final String partition;
+    private final Map<String, Lease> held = new TreeMap<>();
+
+    /** The processes that the next round passes leases to, by function. */
+    private final Map<String, String> successors = new TreeMap<>();
+
+    private Map<String, Lease> leases = new TreeMap<>();
+    private Map<String, Sighting> processes = new TreeMap<>();
+    private Map<String, Long> freeSinceNanos = new TreeMap<>();
+
+    /** Empty while this process has no item. */
+    private String id = "";
+
+    /** Makes ids, beats and tokens unique. */
+    private long count;
+
+    private long validUntilNanos;
+
+    /** The writes of the round that have not ended. */
+    private int writes;
+
+    public Leases(ConsumerPort port, ConsumerTable table, String runId) {
+        this(port, table, runId, PARTITION);
+    }
+
+    /** Keeps leases of another kind, under a partition key of their own. */
+    public Leases(ConsumerPort port, ConsumerTable table, String runId, String partition) {
+        this.partition = partition;
+        this.port = port;
+        this.table = table;
+        this.runId = runId;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public static ItemKey keyOfProcess(String id) {
+        return ItemKey.ofProcess(PARTITION, id);
+    }
+
+    public boolean holds(String function) {
+        return held.containsKey(function);
+    }
+
+    /** Returns false also if the last round has failed. */
+    public boolean isHeldByAnother(String function) {
+        return isTaken(leases.get(function));
+    }
+
+    /** Returns whether another process holds the lease, but would give way to one that knows. */
+    public boolean isOffered(String function) {
+        Lease lease = leases.get(function);
+        return lease != null && isTaken(lease) && !lease.knowsFunction();
+    }
+
+    public boolean mayInvoke(String function) {
+        Lease lease = held.get(function);
+        return lease != null && lease.knowsFunction() && validUntilNanos - port.nowNanos() > 0;
+    }
+
+    /** Returns the other processes that send beats, in a ring that starts after this one. */
+    public List<String> otherProcesses() {
+        return processes.entrySet().stream()
+                .filter(each -> port.nowNanos() - each.getValue().sinceNanos() < SILENT_NANOS)
+                .map(Map.Entry::getKey)
+                .filter(process -> !process.equals(id))
+                .sorted(Comparator.comparing(process -> process.compareTo(id) < 0))
+                .toList();
+    }
+
+    public boolean exists(String process) {
+        return processes.containsKey(process);
+    }
+
+    /** Returns how many leases the last round has found. */
+    public int count() {
+        return leases.size();
+    }
+
+    public int countOf(String process) {
+        return (int) leases.values().stream().filter(it -> it.holder().equals(process)).count();
+    }
+
+    /** Stops holding a lease, which the next round passes on. No call of the function may run. */
+    public void pass(String function, String successor) {
+        if (held.remove(function) != null) {
+            successors.put(function, successor);
+        }
+    }
+
+    /**
+     * Sends a beat, reads all leases, and claims and releases some. Rounds must not overlap.
+     *
+     * @param wanted tells, whenever it is asked, the functions whose leases are needed, and whether
+     *     this process knows them
+     */
+    public void round(Supplier<Map<String, Boolean>> wanted, Runnable done) {
+        if (id.isEmpty() && wanted.get().isEmpty()) {
+            done.run();
+            return;
+        }
+        Consumer<ApiError> failed =
+                _ -> {
+                    processes.clear(); // The others may be unable to send their beats too.
+                    done.run();
+                };
+        Consumer<List<Item>> found = items -> act(items, wanted, done);
+        beat(() -> read(Optional.empty(), new ArrayList<>(), found, failed), failed);
+    }
+
+    private void beat(Runnable then, Consumer<ApiError> failed) {
+        String next = id.isEmpty() ? runId + "/" + ++count : id;
+        long sentNanos = port.nowNanos();
+        table.write(
+                new Write(
+                        ItemKey.ofProcess(partition, next),
+                        "SET #beat = :beat",
+                        id.isEmpty() ? "attribute_not_exists(#beat)" : "#beat <= :beat",
+                        Map.of(":beat", value(++count))),
+                () -> {
+                    id = next;
+                    validUntilNanos = sentNanos + VALID_NANOS;
+                    then.run();
+                },
+                error -> {
+                    if (error instanceof ApiError.ConditionalCheckFailed) {
+                        abandonId();
+                    }
+                    failed.accept(error);
+                });
+    }
+
+    private void abandonId() {
+        id = "";
+        held.clear();
+    }
+
+    private void read(
+            Optional<ItemKey> after,
+            List<Item> items,
+            Consumer<List<Item>> then,
+            Consumer<ApiError> failed) {
+        table.query(
+                new ItemKey(partition, ""),
+                after,
+                page -> {
+                    items.addAll(page.items());
+                    if (page.last().isPresent()) {
+                        read(page.last(), items, then, failed);
+                    } else {
+                        then.accept(items);
+                    }
+                },
+                failed);
+    }
+
+    /** The processes sort after the leases, so a holder that is missing among them is gone. */
+    private void act(List<Item> items, Supplier<Map<String, Boolean>> wishes, Runnable done) {
+        leases = new TreeMap<>();
+        Map<String, Sighting> seen = new TreeMap<>();
+        for (Item item : items) {
+            String key = ItemKey.of(item).sort();
+            if (key.startsWith(FUNCTION)) {
+                boolean knows = number(item, "knows") == 1;
+                Lease lease = new Lease(text(item, "holder"), text(item, "token"), knows);
+                leases.put(key.substring(FUNCTION.length()), lease);
+            } else {
+                String process = key.substring(ItemKey.PROCESS.length());
+                Sighting now = new Sighting(number(item, "beat"), port.nowNanos());
+                Sighting before = processes.getOrDefault(process, now);
+                seen.put(process, before.beat() == now.beat() ? before : now);
+            }
+        }
+        processes = seen;
+        held.entrySet().removeIf(own -> !own.getValue().equals(leases.get(own.getKey())));
+        Map<String, Boolean> wanted = wishes.get();
+        writes = 1;
+        expireProcesses(done);
+        passOn(done);
+        claim(wanted, done);
+        release(wanted, done);
+        if (wanted.isEmpty()) {
+            write(Write.delete(ItemKey.ofProcess(partition, id), "", Map.of()), () -> {}, done);
+            abandonId();
+        }
+        written(done);
+    }
+
+    private void expireProcesses(Runnable done) {
+        processes.forEach((process, seen) -> {
+            if (port.nowNanos() - seen.sinceNanos() >= EXPIRY_NANOS) {
+                Map<String, AttributeValue> beat = Map.of(":beat", value(seen.beat()));
+                write(
+                        Write.delete(ItemKey.ofProcess(partition, process), "#beat = :beat", beat),
+                        () -> {},
+                        done);
+            }
+        });
+    }
+
+    private boolean isTaken(@Nullable Lease lease) {
+        return lease != null && !lease.holder().equals(id) && processes.containsKey(lease.holder());
+    }
+
+    /** If the write fails, the next round claims the lease again. */
+    private void passOn(Runnable done) {
+        successors.forEach((function, successor) -> {
+            Lease lease = leases.get(function);
+            if (lease != null && lease.holder().equals(id) && exists(successor)) {
+                Lease next = new Lease(successor, id + "/" + ++count, true);
+                leases.put(function, next);
+                write(replacement(function, lease, next), () -> {}, done);
+            }
+        });
+        successors.clear();
+    }
+
+    private void claim(Map<String, Boolean> wanted, Runnable done) {
+        Map<String, Long> free = new TreeMap<>();
+        wanted.forEach((function, knows) -> {
+            Lease lease = leases.get(function);
+            boolean claims;
+            if (lease != null && holds(function)) {
+                claims = lease.knowsFunction() != knows;
+            } else if (lease != null && isTaken(lease)) {
+                claims = knows && !lease.knowsFunction();
+            } else {
+                long sinceNanos = freeSinceNanos.getOrDefault(function, port.nowNanos());
+                free.put(function, sinceNanos);
+                claims = knows || port.nowNanos() - sinceNanos >= PRECEDENCE_NANOS;
+            }
+            if (claims && writes < WRITES_PER_ROUND_MAX) {
+                replace(function, lease, new Lease(id, id + "/" + ++count, knows), done);
+            }
+        });
+        freeSinceNanos = free;
+    }
+
+    private void replace(String function, @Nullable Lease before, Lease next, Runnable done) {
+        held.computeIfPresent(function, (_, own) -> new Lease(own.holder(), own.token(), false));
+        write(replacement(function, before, next), () -> held.put(function, next), done);
+    }
+
+    private Write replacement(String function, @Nullable Lease before, Lease next) {
+        return new Write(
+                new ItemKey(partition, FUNCTION + function),
+                "SET #holder = :holder, #token = :token, #knows = :knows",
+                "attribute_not_exists(#token) OR #token = :before",
+                Map.of(
+                        ":holder", value(next.holder()),
+                        ":token", value(next.token()),
+                        ":knows", value(next.knowsFunction() ? 1 : 0),
+                        ":before", value(before == null ? "" : before.token())));
+    }
+
+    /** Also removes what gone processes have left. */
+    private void release(Map<String, Boolean> wanted, Runnable done) {
+        held.keySet().retainAll(wanted.keySet());
+        leases.forEach((function, lease) -> {
+            boolean isPassedHere = lease.holder().equals(id) && !lease.token().startsWith(id + "/");
+            boolean keeps =
+                    isPassedHere
+                            ? wanted.getOrDefault(function, false)
+                            : wanted.containsKey(function);
+            if (!keeps && !isTaken(lease) && writes < WRITES_PER_ROUND_MAX) {
+                ItemKey key = new ItemKey(partition, FUNCTION + function);
+                Map<String, AttributeValue> token = Map.of(":token", value(lease.token()));
+                write(Write.delete(key, "#token = :token", token), () -> {}, done);
+            }
+        });
+    }
+
+    /** The next round sees what has come of a write that fails. */
+    private void write(Write write, Runnable succeeded, Runnable done) {
+        writes++;
+        table.write(
+                write,
+                () -> {
+                    succeeded.run();
+                    written(done);
+                },
+                _ -> written(done));
+    }
+
+    private void written(Runnable done) {
+        if (--writes == 0) {
+            done.run();
+        }
+    }
+}

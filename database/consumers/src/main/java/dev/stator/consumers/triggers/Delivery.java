@@ -1,0 +1,617 @@
+package dev.stator.consumers.triggers;
+
+import dev.stator.api.shapes.StreamRecord;
+import dev.stator.consumers.streams.ConsumerPort;
+import dev.stator.consumers.streams.Cursor;
+import dev.stator.consumers.streams.ShardReader;
+import dev.stator.consumers.streams.StreamFollower;
+import dev.stator.consumers.triggers.FunctionPort.FailedBatch;
+import dev.stator.consumers.triggers.FunctionPort.Invocation;
+import dev.stator.model.Bytes;
+import dev.stator.model.error.ApiError;
+import dev.stator.replication.Invariants;
+import dev.stator.router.consumertable.Mapping;
+import dev.stator.router.operations.streams.StreamPositions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Delivers a stream by one revision of a mapping. A mapping that is disabled, or whose function is
+ * not known here, still follows each shard up to its next record. So it tells that record's age,
+ * and the end of the retention loses nothing of an idle shard.
+ */
+final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
+    private static final String PROBLEM = "PROBLEM: ";
+
+    /** So many ticks must find it without memory before its last result tells of it. */
+    private static final int STARVED_TICKS_MIN = 3;
+
+    /** More shards get one lane each, so that all cursors fit into the mapping's item. */
+    private static final int DIVIDED_SHARDS_MAX = 1_000;
+
+    /**
+     * A mapping that is further behind lists the shards each time its age has grown by an eighth.
+     */
+    private static final long LIST_MILLIS_MIN = 5_000;
+
+    private final ConsumerContext context;
+    private final Mapping mapping;
+    private final Totals totals;
+    private final HeldFunction function;
+    private final boolean knowsFunction;
+    private final FunctionPort.Encoder encoder;
+    private final DeliveryMemory.Share memory;
+    private final FilterBudget.Share filterBudget;
+    private final StreamFollower follower;
+    private final SortedMap<String, ShardDelivery> shards = new TreeMap<>();
+
+    /** The open shard of each partition, by its group. */
+    private final Map<Long, String> shardsByGroup = new TreeMap<>();
+
+    /** What the last delivery has left to the shards that are not open yet. */
+    private final List<Retry> inherited;
+
+    private final Set<String> divided = new TreeSet<>();
+    private final ReadyLanes forFunction;
+    private final ReadyLanes forBucket;
+
+    /** The calls that still hold their events, the oldest first. */
+    private final SequencedSet<Upload> uploads = new LinkedHashSet<>();
+
+    /** The shards that wait for memory, in the order in which they get it. */
+    private final SequencedSet<ShardDelivery> starved = new LinkedHashSet<>();
+
+    /** What currently holds up a lane, a shard or the follower. */
+    private final SequencedMap<Object, String> problems = new LinkedHashMap<>();
+
+    private final Runnable changed;
+    private int calls;
+    private long listedNanos;
+    private int starvedTicks;
+
+    /** Whether it has waited for a call or a turn at the last tick, and no call has ended since. */
+    private boolean wasWaiting;
+
+    private boolean isStalled;
+
+    private long unlistedSinceMillis = Long.MAX_VALUE;
+    private boolean isClosed;
+    private boolean hasEnded;
+
+    /** The lanes that wait for a turn. Together they are one taker. */
+    private static final class ReadyLanes implements Turns.Taker {
+        private final SequencedSet<Lane> lanes = new LinkedHashSet<>();
+        private final Turns turns;
+        private final boolean givesUp;
+
+        ReadyLanes(Turns turns, boolean givesUp) {
+            this.turns = turns;
+            this.givesUp = givesUp;
+        }
+
+        void add(Lane lane) {
+            if (lanes.add(lane)) {
+                turns.await(this);
+            }
+        }
+
+        @Override
+        public boolean takeTurn(Runnable ended) {
+            while (!lanes.isEmpty()) {
+                if (lanes.removeFirst().start(givesUp, ended)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    private final class Upload {
+        final long startNanos = port().nowNanos();
+        long bytes;
+        long heldNanos;
+        boolean isCutOff;
+        Runnable cutOff = () -> {};
+
+        /** Returns for how long it has held its event. */
+        long nanos() {
+            return uploads.contains(this) ? port().nowNanos() - startNanos : heldNanos;
+        }
+
+        void sent() {
+            release();
+            released();
+        }
+
+        void release() {
+            heldNanos = nanos();
+            if (uploads.remove(this)) {
+                memory.release(bytes);
+            }
+        }
+    }
+
+    /** What a delivery continues from. */
+    record Start(Mapping mapping, List<Cursor> cursors, List<Retry> retries, Totals totals) {}
+
+    /**
+     * @param changed is run when it has started, has ended, or is drained
+     */
+    Delivery(ConsumerContext context, Start start, HeldFunction function, Runnable changed) {
+        this.context = context;
+        this.mapping = start.mapping();
+        this.totals = start.totals();
+        this.function = function;
+        this.changed = changed;
+        inherited = new ArrayList<>(start.retries());
+        knowsFunction = context.concurrency(mapping) > 0;
+        // The filter may change before delivery resumes, so it must pass over nothing until then.
+        encoder =
+                isDelivering()
+                        ? context.functions().encoder(mapping)
+                        : _ -> Optional.of(Bytes.EMPTY);
+        memory = context.memory().new Share(this);
+        filterBudget = context.filters().shareOf(mapping.accountId());
+        forFunction = new ReadyLanes(function.turns, false);
+        boolean hasBucket = mapping.settings().failureDestination().isPresent();
+        forBucket =
+                new ReadyLanes(
+                        hasBucket
+                                ? context.buckets()
+                                : new Turns(
+                                        () -> 1, new Turns.Memory(Long.MAX_VALUE / 2), () -> {}),
+                        true);
+        start.cursors().stream()
+                .filter(cursor -> cursor.lsns().size() > 1)
+                .forEach(cursor -> divided.add(cursor.shardId()));
+        listedNanos = port().nowNanos();
+        boolean isLatest = mapping.startingPosition() == Mapping.StartingPosition.LATEST;
+        follower = new StreamFollower(context.sourceOf(mapping), this, start.cursors(), isLatest);
+    }
+
+    void start() {
+        follower.start();
+    }
+
+    /** Starts no more calls. */
+    void close() {
+        isClosed = true;
+        follower.close();
+        forFunction.turns.leave(forFunction);
+        forBucket.turns.leave(forBucket);
+        shards.values().forEach(ShardDelivery::close);
+        starved.clear();
+        memory.stopWaiting();
+        function.cleared(this);
+    }
+
+    boolean isDrained() {
+        return isClosed && calls == 0;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    boolean isStarting() {
+        return follower.isStarting();
+    }
+
+    boolean isOutdated(Mapping latest) {
+        return latest.revision() > mapping.revision()
+                || knowsFunction != (context.concurrency(mapping) > 0);
+    }
+
+    List<Cursor> cursors() {
+        return follower.cursors();
+    }
+
+    List<Retry> retries() {
+        List<Retry> all = new ArrayList<>(inherited);
+        shards.values().forEach(shard -> all.addAll(shard.retries()));
+        return all;
+    }
+
+    /** Returns the API's LastProcessingResult. */
+    String result() {
+        if (!knowsFunction && mapping.settings().isEnabled()) {
+            return PROBLEM + "Function not found: no running router lists it for this account";
+        }
+        Optional<String> stall = stall();
+        if (stall.isPresent()) {
+            String earlier = problems.isEmpty() ? "" : ". " + problems.lastEntry().getValue();
+            return PROBLEM + stall.get() + earlier;
+        }
+        if (problems.isEmpty() && starvedTicks >= STARVED_TICKS_MIN && memory.isWaiting()) {
+            return PROBLEM + "Records wait for memory that other mappings hold";
+        }
+        return problems.isEmpty() ? totals.outcome : PROBLEM + problems.lastEntry().getValue();
+    }
+
+    /** Tells of a stalled call that holds this mapping up. */
+    private Optional<String> stall() {
+        long nowNanos = port().nowNanos();
+        if (!function.hasStalledCall(nowNanos)) {
+            return Optional.empty();
+        }
+        for (HeldFunction.Call call : function.calls) {
+            long nanos = nowNanos - call.startNanos;
+            if (nanos >= HeldFunction.STALLED_NANOS && call.mappingUuid.equals(mapping.uuid())) {
+                return Optional.of("Function call" + context.fromHere() + unanswered(nanos));
+            }
+        }
+        if (!isStalled || forFunction.lanes.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "Records wait for the function's concurrency: another mapping's call"
+                        + context.fromHere()
+                        + unanswered(nowNanos - function.calls.getFirst().startNanos));
+    }
+
+    /** The time is rounded down, since each change of the result is a write. */
+    private static String unanswered(long nanos) {
+        long minutes = TimeUnit.NANOSECONDS.toMinutes(nanos);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(HeldFunction.STALLED_NANOS);
+        return " has had no answer for over " + (minutes > 0 ? minutes + " min" : seconds + " s");
+    }
+
+    long oldestAgeMillis() {
+        long nowMillis = port().wallMillis();
+        return nowMillis
+                - shards.values().stream()
+                        .mapToLong(ShardDelivery::oldestMillis)
+                        .reduce(Math.min(nowMillis, unlistedSinceMillis), Math::min);
+    }
+
+    /** Gives up memory that others need, and tries again to get what others have released. */
+    void tick() {
+        boolean waits = calls > 0 || !forFunction.lanes.isEmpty() || !forBucket.lanes.isEmpty();
+        isStalled = waits && wasWaiting;
+        wasWaiting = waits;
+        starvedTicks = memory.isWaiting() ? starvedTicks + 1 : 0;
+        long millis = TimeUnit.NANOSECONDS.toMillis(port().nowNanos() - listedNanos);
+        long ageMillis = millis < LIST_MILLIS_MIN ? 0 : oldestAgeMillis();
+        if (ageMillis >= LIST_MILLIS_MIN && millis >= ageMillis / 8) {
+            follower.list();
+        }
+        if (!knowsFunction && mapping.settings().isEnabled() && oldestAgeMillis() > 0) {
+            obstructed(port().nowNanos()); // Another router may list the function for this account.
+        }
+        memory.release(0);
+        if (isStalled && mustGiveWay()) {
+            advanceAll();
+        }
+        released();
+    }
+
+    private void obstructed(long startNanos) {
+        if (!isClosed) {
+            function.obstructed(this, startNanos, port().nowNanos());
+        }
+    }
+
+    private void advanceAll() {
+        List.copyOf(shards.values()).forEach(ShardDelivery::advance);
+    }
+
+    // ---- From the follower
+
+    @Override
+    public void open(Cursor cursor, ShardReader reader) {
+        String id = cursor.shardId();
+        String open = shardsByGroup.getOrDefault(groupOf(id), "");
+        Invariants.check(
+                open.isEmpty(), "a shard opens after its partition's last one has ended", open, id);
+        shardsByGroup.put(groupOf(id), id);
+        ShardDelivery shard = new ShardDelivery(this, cursor, reader);
+        shards.put(id, shard);
+        inherited.stream().filter(retry -> retry.shardId().equals(id)).forEach(shard::resume);
+        shard.read();
+    }
+
+    private static long groupOf(String shardId) {
+        return StreamPositions.shardName(shardId).groupId();
+    }
+
+    private void remove(String shardId) {
+        Optional.ofNullable(shards.remove(shardId)).ifPresent(ShardDelivery::close);
+        shardsByGroup.remove(groupOf(shardId), shardId);
+        divided.remove(shardId);
+    }
+
+    @Override
+    public void lost(String shardId, long records) {
+        remove(shardId);
+        trimmed(shardId, Math.max(records, totals.unread));
+    }
+
+    @Override
+    public void listed() {
+        solved(follower);
+        inherited.clear();
+        listedNanos = port().nowNanos();
+        totals.unread = follower.unreadEntries().orElse(totals.unread);
+        unlistedSinceMillis = Long.MAX_VALUE;
+        changed.run();
+    }
+
+    @Override
+    public void ended() {
+        Invariants.check(
+                shards.isEmpty(),
+                "a stream ends after all its shards",
+                mapping.uuid(),
+                shards.keySet());
+        hasEnded = true;
+        changed.run();
+    }
+
+    @Override
+    public void failed(ApiError error) {
+        unreadable(follower, error);
+        unlistedSinceMillis = Math.min(unlistedSinceMillis, port().wallMillis());
+    }
+
+    // ---- For shards and lanes
+
+    ConsumerPort port() {
+        return context.port();
+    }
+
+    String fromHere() {
+        return context.fromHere();
+    }
+
+    Mapping mapping() {
+        return mapping;
+    }
+
+    boolean isDelivering() {
+        return knowsFunction && mapping.settings().isEnabled();
+    }
+
+    Optional<Bytes> encode(StreamRecord record) {
+        Optional<Bytes> encoded = encoder.encode(record);
+        if (encoder instanceof FunctionPort.MeteredEncoder metered) {
+            filterBudget.spend(metered.lastSteps());
+        }
+        return encoded;
+    }
+
+    /** Returns zero if a record may be encoded now, and else how long its shard must pause. */
+    long nextPauseNanos() {
+        return mapping.settings().filterPatterns().isEmpty() ? 0 : filterBudget.nextPauseNanos();
+    }
+
+    int lanesOf(String shardId) {
+        int wanted = mapping.settings().parallelizationFactor();
+        if (wanted > 1 && divided.size() < DIVIDED_SHARDS_MAX) {
+            divided.add(shardId);
+        }
+        return divided.contains(shardId) ? wanted : 1;
+    }
+
+    void moved(ShardDelivery shard, Cursor cursor) {
+        follower.advance(cursor);
+        if (cursor.isAtEnd()) {
+            remove(shard.id());
+        }
+    }
+
+    DeliveryMemory.Share memory() {
+        return memory;
+    }
+
+    /**
+     * Reserves memory for a page.
+     *
+     * @return for how many records; zero if the shard must wait, and is told to read later
+     */
+    int reserve(ShardDelivery shard, int records, long recordBytes) {
+        if (starved.isEmpty() || starved.getFirst().equals(shard)) {
+            int limit = memory.reserve(records, recordBytes);
+            if (limit > 0) {
+                starved.remove(shard);
+                return limit;
+            }
+        }
+        if (starved.add(shard) && starved.size() == 1) {
+            port().after(0, this::advanceAll);
+        }
+        return 0;
+    }
+
+    void needsNoMemory(ShardDelivery shard) {
+        if (starved.remove(shard) && starved.isEmpty()) {
+            memory.stopWaiting();
+        }
+    }
+
+    /** Batches do not wait for their window then. */
+    boolean isShortOfMemory() {
+        return !starved.isEmpty() || memory.isInTheWay();
+    }
+
+    /** Lanes that cannot send hold no records then. */
+    boolean mustGiveWay() {
+        return memory.mustGiveWay(isStalled);
+    }
+
+    @Override
+    public void giveWay(long patienceNanos) {
+        if (!uploads.isEmpty() && uploads.getFirst().nanos() >= patienceNanos) {
+            shards.values().forEach(ShardDelivery::dropQueues);
+            for (Upload upload : List.copyOf(uploads)) {
+                upload.isCutOff = true;
+                upload.cutOff.run();
+                upload.release();
+            }
+        }
+        advanceAll();
+    }
+
+    /** Passes on what it has released. */
+    void released() {
+        memoryReleased();
+        memory.serveWaiting();
+    }
+
+    @Override
+    public void memoryReleased() {
+        while (!starved.isEmpty()) {
+            ShardDelivery first = starved.getFirst();
+            first.read();
+            if (starved.contains(first)) {
+                return;
+            }
+        }
+    }
+
+    void awaitTurn(Lane lane, boolean givesUp) {
+        (givesUp ? forBucket : forFunction).add(lane);
+    }
+
+    /** Returns how much a call may hold for its batch. */
+    long roomBytes(boolean givesUp) {
+        return (givesUp ? forBucket : forFunction).turns.roomBytes();
+    }
+
+    /** Counts a call until the returned task is run, which also ends its turn. */
+    Runnable beginCall(boolean givesUp, long batchBytes, Runnable turnEnded) {
+        Turns turns = (givesUp ? forBucket : forFunction).turns;
+        long bytes = batchBytes + context.functions().callBytes(mapping);
+        calls++;
+        turns.hold(bytes);
+        return () -> {
+            turns.hold(-bytes);
+            callEnded(turnEnded);
+        };
+    }
+
+    /**
+     * @param heldBytes the memory of the records, which is released when they are sent
+     */
+    void invoke(List<Bytes> records, long heldBytes, Consumer<Invocation> then) {
+        Upload upload = new Upload();
+        upload.bytes = heldBytes;
+        uploads.add(upload);
+        HeldFunction.Call call = new HeldFunction.Call(mapping.uuid(), port().nowNanos());
+        function.calls.add(call);
+        Consumer<Invocation> ended =
+                invocation -> {
+                    function.calls.remove(call);
+                    upload.release();
+                    if (!(invocation instanceof Invocation.NotStarted)) {
+                        if (invocation instanceof Invocation.Unanswered) {
+                            function.unanswered(call, port().nowNanos());
+                        } else {
+                            function.answered();
+                        }
+                        memory.noteAnswered(upload.nanos());
+                    } else if (upload.isCutOff) {
+                        memory.noteCutOff(upload.nanos());
+                    } else {
+                        function.obstructed(function, call.startNanos, port().nowNanos());
+                    }
+                    totals.invocations++;
+                    then.accept(invocation);
+                };
+        upload.cutOff = context.functions().invoke(mapping, records, upload::sent, ended);
+    }
+
+    /** Gives a batch up once the bucket has it. The outcome is the cause of a failure. */
+    void giveUp(FailedBatch batch, Consumer<Optional<String>> then) {
+        long startNanos = port().nowNanos();
+        Consumer<Optional<String>> stored =
+                failure -> {
+                    if (failure.isEmpty()) {
+                        totals.givenUp += batch.records().size();
+                        warnOf(batch);
+                        function.cleared(this);
+                    } else {
+                        obstructed(startNanos);
+                    }
+                    then.accept(failure);
+                };
+        if (mapping.settings().failureDestination().isPresent()) {
+            context.functions().store(mapping, batch, stored);
+        } else {
+            totals.discardedAtMillis = port().wallMillis();
+            port().after(0, () -> stored.accept(Optional.empty()));
+        }
+    }
+
+    private void callEnded(Runnable ended) {
+        calls--;
+        wasWaiting = false;
+        isStalled = false;
+        ended.run();
+        released();
+        if (isDrained()) {
+            changed.run();
+        }
+    }
+
+    void delivered(int records) {
+        totals.delivered += records;
+        totals.outcome = "OK";
+    }
+
+    void failed(String problem) {
+        totals.errors++;
+        totals.outcome = PROBLEM + problem;
+    }
+
+    void trimmed(String shardId, long records) {
+        totals.addTrimmed(records, mapping, port().wallMillis());
+        totals.outcome = PROBLEM + "Records were trimmed before they were read";
+        warn("lost up to " + records + " records of " + shardId + ": they were trimmed");
+    }
+
+    private void warnOf(FailedBatch batch) {
+        String reason =
+                switch (batch.reason()) {
+                    case RETRIES_EXHAUSTED -> "their retries are exhausted";
+                    case RECORD_AGE_EXCEEDED -> "they are too old";
+                };
+        totals.outcome = PROBLEM + "Records were given up: " + reason;
+        warn(
+                "gave up %s records of %s, from %s to %s: %s"
+                        .formatted(
+                                batch.records().size(),
+                                batch.shardId(),
+                                batch.first().sequenceNumber(),
+                                batch.last().sequenceNumber(),
+                                reason));
+    }
+
+    private void warn(String what) {
+        String table = mapping.stream().tableName();
+        port().warn("event source mapping " + mapping.uuid() + " of table " + table + " " + what);
+    }
+
+    void hasProblem(Object holder, String problem) {
+        problems.putLast(holder, problem);
+    }
+
+    void unreadable(Object holder, ApiError error) {
+        hasProblem(holder, "The stream cannot be read: " + error.message());
+    }
+
+    void solved(Object holder) {
+        problems.remove(holder);
+    }
+}

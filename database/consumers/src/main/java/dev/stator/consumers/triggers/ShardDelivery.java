@@ -1,0 +1,349 @@
+package dev.stator.consumers.triggers;
+
+import dev.stator.api.shapes.StreamRecord;
+import dev.stator.consumers.streams.Cursor;
+import dev.stator.consumers.streams.ShardReader;
+import dev.stator.consumers.streams.ShardReader.Page;
+import dev.stator.consumers.streams.ShardReader.Read;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.key.KeyHash;
+import dev.stator.replication.Invariants;
+import dev.stator.router.operations.streams.GetRecordsRequest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads a shard for its lanes. At the end of the shard a read waits for one small record, or for
+ * the size of a larger one. Only where records are known to be does it reserve memory and read a
+ * page. No read brings more than was reserved for it.
+ */
+final class ShardDelivery {
+    /** Lets records gather after a short page, so that a busy shard is read in larger ones. */
+    private static final long SHORT_PAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** The least time from one fruitless read to the next. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A page of this size may have been ended by a bound of bytes. */
+    private static final int LARGE_PAGE_BYTES = 64 << 10;
+
+    private static final long RESERVATION_BYTES_MAX = 2 << 20;
+
+    /** About what a record takes in an event besides its keys and images. */
+    private static final long RECORD_FRAME_BYTES = 640;
+
+    /** So many reads must fail in a row before the mapping's last result tells of it. */
+    private static final int FAILURES_MIN = 2;
+
+    private final Delivery delivery;
+    private final ShardReader reader;
+    private Cursor cursor;
+    private List<Lane> lanes = List.of();
+
+    /**
+     * Where the lanes stop. If their number is to change, they all stop at the most advanced one's
+     * position, so that no record is repeated.
+     */
+    private long untilLsn;
+
+    /** The highest position that a read has reached, and whether its page was full. */
+    private long headLsn;
+
+    /** The lanes find trimmed records one after the other. Up to here they are counted. */
+    private long countedLsn;
+
+    /** The highest position of a record that a page has brought. */
+    private long seenLsn;
+
+    private boolean hasMore;
+    private long recordBytes = RECORD_FRAME_BYTES;
+    private boolean isReading;
+    private boolean isWaiting;
+    private boolean isPaused;
+    private boolean isClosed;
+    private int failures;
+
+    /** Since when the shard could not be read, for failures or for lack of memory. */
+    private long unreadSinceMillis = Long.MAX_VALUE;
+
+    ShardDelivery(Delivery delivery, Cursor cursor, ShardReader reader) {
+        this.delivery = delivery;
+        this.cursor = cursor;
+        this.reader = reader;
+        this.headLsn = cursor.lowestLsn();
+        divide(cursor.lsns());
+    }
+
+    private void divide(List<Long> lsns) {
+        int wanted = delivery.lanesOf(id());
+        List<Long> starts = lsns.size() == 1 ? Collections.nCopies(wanted, lsns.getFirst()) : lsns;
+        untilLsn = starts.size() == wanted ? Cursor.END : Collections.max(starts);
+        lanes = starts.stream().map(lsn -> new Lane(delivery, this, lsn)).toList();
+    }
+
+    String id() {
+        return cursor.shardId();
+    }
+
+    long untilLsn() {
+        return untilLsn;
+    }
+
+    boolean hasRecordsAfter(long lsn) {
+        return lsn < headLsn || hasMore;
+    }
+
+    long oldestMillis() {
+        return lanes.stream().mapToLong(Lane::oldestMillis).reduce(unreadSinceMillis, Math::min);
+    }
+
+    List<Retry> retries() {
+        List<Retry> all = new ArrayList<>();
+        for (int i = 0; i < lanes.size(); i++) {
+            lanes.get(i).retryAs(lanes.size(), i).ifPresent(all::add);
+        }
+        return all;
+    }
+
+    /** To be called before the first read. */
+    void resume(Retry retry) {
+        if (retry.lanes() == lanes.size()) {
+            lanes.get(retry.lane()).resume(retry);
+        }
+    }
+
+    void dropQueues() {
+        lanes.forEach(Lane::dropQueue);
+    }
+
+    /** Reads and starts nothing more. Batches that are under way still advance the cursor. */
+    void close() {
+        isClosed = true;
+        dropQueues();
+        lanes.forEach(delivery::solved);
+        delivery.solved(this);
+    }
+
+    /** Runs the task later, and then does what has become possible. */
+    void after(long nanos, Runnable task) {
+        delivery.port()
+                .after(
+                        nanos,
+                        () -> {
+                            task.run();
+                            advance();
+                        });
+    }
+
+    void advance() {
+        Cursor now = new Cursor(id(), lanes.stream().map(Lane::doneLsn).toList());
+        if (!now.equals(cursor)) {
+            lanes.forEach(Lane::checkProgress);
+            Invariants.check(
+                    now.lowestLsn() >= cursor.lowestLsn(), "a cursor never goes back", cursor, now);
+            Invariants.check(
+                    !now.isAtEnd() || lanes.stream().allMatch(Lane::isIdle),
+                    "a shard ends when no record is queued or under way",
+                    cursor,
+                    headLsn);
+            cursor = now;
+            delivery.moved(this, now);
+        }
+        if (isClosed) {
+            return;
+        }
+        if (now.lowestLsn() >= untilLsn) {
+            lanes.forEach(delivery::solved);
+            divide(now.lsns());
+        }
+        lanes.forEach(Lane::advance);
+        read();
+    }
+
+    /** Starts a read if a lane wants records. */
+    void read() {
+        long afterLsn = Cursor.END;
+        for (Lane lane : lanes) {
+            afterLsn = lane.wantsRecords() ? Math.min(afterLsn, lane.readLsn()) : afterLsn;
+        }
+        if (afterLsn == Cursor.END || isClosed || isPaused || isReading) {
+            delivery.needsNoMemory(this);
+        } else if (hasRecordsAfter(afterLsn)) {
+            readPage(afterLsn);
+        } else {
+            delivery.needsNoMemory(this);
+            if (!isWaiting) {
+                isWaiting = true;
+                DeliveryMemory.Share memory = delivery.memory();
+                int bytes = memory.reserveWait();
+                send(new Read(afterLsn, 1, true, bytes), () -> memory.releaseWait(bytes));
+            }
+        }
+    }
+
+    private void readPage(long afterLsn) {
+        long wanted = (long) lanes.getFirst().targetRecords() * lanes.size();
+        long fitting = failures > 0 ? 1 : RESERVATION_BYTES_MAX / recordBytes;
+        int most = Math.clamp(Math.min(wanted, fitting), 1, GetRecordsRequest.MAX_LIMIT);
+        int limit = delivery.reserve(this, most, recordBytes);
+        if (limit == 0) {
+            noteUnread();
+        } else {
+            isReading = true;
+            long bytes = limit * recordBytes;
+            int bytesMax =
+                    (int) Math.max(recordBytes, Math.min(bytes, GetRecordsRequest.MAX_BYTES));
+            send(
+                    new Read(afterLsn, limit, false, bytesMax),
+                    () -> delivery.memory().release(bytes));
+        }
+    }
+
+    private void send(Read read, Runnable release) {
+        long sentNanos = delivery.port().nowNanos();
+        Consumer<LongSupplier> answered =
+                takeAnswer -> {
+                    isWaiting &= !read.waits();
+                    isReading &= read.waits();
+                    release.run();
+                    if (!isClosed) {
+                        pause(takeAnswer.getAsLong());
+                        advance();
+                    }
+                    delivery.released();
+                };
+        reader.read(
+                read,
+                page -> answered.accept(() -> take(read, page, sentNanos)),
+                error -> answered.accept(() -> failed(error)));
+    }
+
+    /** Returns the pause until the next read. */
+    private long take(Read read, Page page, long sentNanos) {
+        failures = 0;
+        unreadSinceMillis = Long.MAX_VALUE;
+        delivery.solved(this);
+        List<StreamRecord> records = page.records();
+        long bytes = records.stream().mapToLong(record -> record.change().sizeBytes()).sum();
+        boolean isFull = records.size() == read.limit() || bytes >= LARGE_PAGE_BYTES;
+        if (page.toLsn() >= headLsn) {
+            headLsn = page.toLsn();
+            hasMore = isFull || page.withheldBytes() > 0;
+        }
+        if (!records.isEmpty()) {
+            recordBytes = bytes / records.size() + RECORD_FRAME_BYTES;
+        }
+        recordBytes = Math.max(recordBytes, page.withheldBytes() + RECORD_FRAME_BYTES);
+        distribute(read.afterLsn(), page);
+        if (page.withheldBytes() > 0) {
+            return 0;
+        }
+        if (page.toLsn() == read.afterLsn() && (read.waits() || hasRecordsAfter(page.toLsn()))) {
+            return POLL_NANOS - (delivery.port().nowNanos() - sentNanos);
+        }
+        return hasRecordsAfter(page.toLsn()) ? 0 : SHORT_PAGE_PAUSE_NANOS;
+    }
+
+    private void distribute(long afterLsn, Page page) {
+        List<Lane> taking = lanes.stream().filter(lane -> lane.takesPage(afterLsn)).toList();
+        long toLsn = Math.min(page.toLsn(), untilLsn);
+        long trimmedLsn = afterLsn + page.trimmed();
+        if (page.trimmed() > 0 && taking.stream().anyMatch(lane -> lane.readLsn() < trimmedLsn)) {
+            countUpTo(trimmedLsn);
+        }
+        if (page.trimmed() > 0) {
+            taking.forEach(lane -> lane.accountFor(page.toLsn()));
+        }
+        taking.forEach(lane -> countVanished(lane, page));
+        for (StreamRecord record : page.records()) {
+            long lsn = ShardReader.lsnOf(record);
+            seenLsn = Math.max(seenLsn, lsn);
+            Lane lane = laneOf(record);
+            if (lsn > toLsn || lsn <= lane.readLsn() || !taking.contains(lane)) {
+                continue;
+            }
+            long pauseNanos = delivery.nextPauseNanos();
+            if (pauseNanos > 0) {
+                pause(pauseNanos);
+                lane.postpone(lsn, record.change());
+                toLsn = lsn - 1;
+                break;
+            }
+            lane.sees(lsn);
+            Optional<Bytes> encoded = delivery.encode(record);
+            if (encoded.isPresent() && !lane.offer(lsn, record.change(), encoded.get())) {
+                recordBytes = (long) encoded.get().size() + Lane.RECORD_OVERHEAD_BYTES;
+                toLsn = lsn - 1;
+            }
+        }
+        for (Lane lane : taking) {
+            lane.readTo(toLsn);
+        }
+    }
+
+    private void countUpTo(long lsn) {
+        if (lsn > countedLsn) {
+            delivery.trimmed(id(), lsn - Math.max(countedLsn, cursor.lowestLsn()));
+            countedLsn = lsn;
+        }
+    }
+
+    /**
+     * Below feature level 11, a node may answer that nothing is missing where a record was seen.
+     */
+    private void countVanished(Lane lane, Page page) {
+        long owedLsn = lane.owedLsn();
+        if (owedLsn == Cursor.END) {
+            return;
+        }
+        long goneLsn =
+                page.records().stream()
+                        .mapToLong(ShardReader::lsnOf)
+                        .filter(lsn -> lsn >= owedLsn)
+                        .map(lsn -> lsn - 1)
+                        .findFirst()
+                        .orElse(page.toLsn());
+        if (goneLsn >= owedLsn) {
+            countUpTo(goneLsn == Cursor.END ? seenLsn : goneLsn);
+            lane.accountFor(goneLsn);
+        }
+    }
+
+    /** Saved cursors depend on this function. */
+    private Lane laneOf(StreamRecord record) {
+        if (lanes.size() == 1) {
+            return lanes.getFirst();
+        }
+        Item keys = record.change().images().keys();
+        Bytes hash = KeyHash.of(List.copyOf(keys.attributes().values()));
+        return lanes.get(Math.floorMod(new BinaryReader(hash).readFixed32(), lanes.size()));
+    }
+
+    /** Returns the pause until the next read. */
+    private long failed(ApiError error) {
+        noteUnread();
+        if (++failures >= FAILURES_MIN) {
+            delivery.unreadable(this, error);
+        }
+        return POLL_NANOS * Math.min(failures, 8);
+    }
+
+    private void noteUnread() {
+        unreadSinceMillis = Math.min(unreadSinceMillis, delivery.port().wallMillis());
+    }
+
+    private void pause(long nanos) {
+        if (nanos > 0 && !isPaused) {
+            isPaused = true;
+            after(nanos, () -> isPaused = false);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.stator</groupId>
+    <artifactId>stator</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>stator-control-plane</artifactId>
+  <name>Stator control plane</name>
+  <description>Auto-admin and MemDS.</description>
+
+  <properties>
+    <forkCount>2</forkCount> <!-- Two classes of tests at a time. -->
+    <test.tuning>${test.tuning.long}</test.tuning>
+    <jvm>${project.basedir}/../../bin/java-when-idle</jvm>
+    <skipTests>${computing.skip}</skipTests>
+    <test-jar.phase>package</test-jar.phase>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-api</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-protocol</artifactId><type>test-jar</type></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,315 @@
+package dev.stator.controlplane.autoadmin;
+
+import dev.stator.controlplane.autoadmin.archive.SpoolReporter;
+import dev.stator.controlplane.autoadmin.context.AdminClock;
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.AdminHost;
+import dev.stator.controlplane.autoadmin.context.AdminPeriods;
+import dev.stator.controlplane.autoadmin.context.LeaderChanges;
+import dev.stator.controlplane.autoadmin.reports.Descriptions;
+import dev.stator.controlplane.autoadmin.reports.KnownReports;
+import dev.stator.controlplane.autoadmin.tables.HeldAnswers;
+import dev.stator.controlplane.autoadmin.tables.NamedKeys;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
+import dev.stator.protocol.messages.AdminMessage.AdminCall;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.Message.AskArchiveSettings;
+import dev.stator.protocol.messages.Message.OrderSpool;
+import dev.stator.protocol.messages.MetadataMessage.AskUsage;
+import dev.stator.protocol.messages.MetadataMessage.ContentsCounted;
+import dev.stator.protocol.messages.MetadataMessage.GroupContents;
+import dev.stator.protocol.messages.MetadataMessage.GroupProgress;
+import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
+import dev.stator.protocol.messages.MetadataMessage.GroupsEnded;
+import dev.stator.protocol.messages.MetadataMessage.ProgressTold;
+import dev.stator.protocol.messages.MetadataMessage.PushNodes;
+import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
+import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
+import dev.stator.protocol.messages.MetadataMessage.UsageTold;
+import dev.stator.protocol.messages.Recipients;
+import dev.stator.protocol.messages.ThrottlingMessage.PushThrottling;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The control plane. Every node runs one auto-admin. The one beside the leader of the system group
+ * acts; the others redirect clients to it. It stores every decision in the system group before it
+ * acts, and it reads and writes only through the replica on its own node. So an auto-admin that was
+ * deposed without knowing it can do no harm.
+ *
+ * <pre>
+ * IDLE      another node leads; this one only collects the reports that it is sent
+ * LEADING   a {@link Tenure} reads all records, takes changes and resumes unfinished work
+ * </pre>
+ *
+ * One thread owns it. All times in nanoseconds come from one monotonic clock.
+ */
+public final class AutoAdmin {
+    /** How long a tenure outlasts its leadership to learn the outcome of a client's write. */
+    private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Address self;
+    private final KnownReports<GroupRoute> routes = KnownReports.ofRoutes();
+    private final KnownReports<GroupContents> contents = KnownReports.ofContents();
+    private final KnownReports<GroupProgress> progress = KnownReports.ofProgress();
+    private final LeaderChanges leaderChanges = new LeaderChanges();
+    private final HeldAnswers answers = new HeldAnswers();
+    private final AdminClock clock = new AdminClock();
+    private final AdminContext.Surroundings surroundings;
+    private final Tenure.Lasting lasting;
+    private final SpoolReporter spool;
+    private final Consumer<Envelope> send;
+
+    /** The shards of this node that have reported. */
+    private final Set<Address> shards = new LinkedHashSet<>();
+
+    private @Nullable Tenure tenure;
+
+    /** When the tenure lost its leadership; empty while it leads. */
+    private OptionalLong deposedAtNanos = OptionalLong.empty();
+
+    /**
+     * @param founders the nodes that formed the cluster
+     */
+    public AutoAdmin(
+            Address self,
+            List<ClusterNode> founders,
+            AdminPeriods periods,
+            Consumer<Envelope> send,
+            AdminHost host) {
+        this.self = self;
+        this.send = send;
+        this.spool = new SpoolReporter(host);
+        this.surroundings =
+                new AdminContext.Surroundings(
+                        self,
+                        List.copyOf(founders),
+                        routes,
+                        progress,
+                        new Descriptions(contents),
+                        clock,
+                        periods,
+                        host,
+                        send);
+        this.lasting = new Tenure.Lasting(leaderChanges, answers, new NamedKeys(host::keyNamed));
+    }
+
+    /**
+     * Called when this node's replica of the system group gains or loses the leadership.
+     *
+     * @param ballotRound the round of the ballot in which it leads
+     */
+    public void systemLeadership(
+            long ballotRound, boolean leading, long nowNanos, long wallMillis) {
+        begin(nowNanos, wallMillis);
+        Tenure present = tenure;
+        if (present != null && !leading) {
+            deposedAtNanos = OptionalLong.of(deposedAtNanos.orElse(nowNanos));
+            present.doubt();
+            endIfDeposed();
+        } else if (present != null
+                && (present.term() != ballotRound || deposedAtNanos.isPresent())) {
+            end(present);
+        }
+        if (leading && tenure == null) {
+            tenure = new Tenure(surroundings, lasting, ballotRound);
+        }
+        finish();
+    }
+
+    /**
+     * Ends a deposed tenure unless a client waits for a write. A leader that hands over has
+     * committed or refused every write, so that answer arrives soon.
+     */
+    private void endIfDeposed() {
+        Tenure present = tenure;
+        if (present != null
+                && deposedAtNanos.isPresent()
+                && (!present.writesForClient()
+                        || clock.nowNanos() - deposedAtNanos.getAsLong() >= LAST_ANSWER_NANOS)) {
+            end(present);
+        }
+    }
+
+    private void end(Tenure present) {
+        tenure = null;
+        deposedAtNanos = OptionalLong.empty();
+        present.end();
+    }
+
+    /** Handles a message for auto-admin. */
+    public void receive(Envelope envelope, long nowNanos, long wallMillis) {
+        begin(nowNanos, wallMillis);
+        switch (envelope.message()) {
+            case AdminCall(long callId, AdminRequest request) ->
+                    call(request, new Caller(envelope.from(), callId));
+            case PushRoutes(List<GroupRoute> reported) -> reported.forEach(this::note);
+            case ReplicasHeld held -> held(envelope, held.groups());
+            case ContentsCounted(List<GroupContents> counted) ->
+                    counted.forEach(report -> contents.put(report, clock.nowNanos()));
+            case GroupsEnded(var groups) ->
+                    List.of(routes, contents, progress).forEach(known -> known.forget(groups));
+            case ProgressTold(List<GroupProgress> told) ->
+                    told.forEach(report -> progress.put(report, clock.nowNanos()));
+            case PushNodes(NodeList nodes) -> surroundings.host().nodesKnown(nodes);
+            case PushThrottling(var setting) -> surroundings.host().throttlingKnown(setting);
+            case AskUsage(long callId) ->
+                    send.accept(
+                            new Envelope(
+                                    self,
+                                    envelope.from(),
+                                    new UsageTold(callId, surroundings.host().usage())));
+            case AskArchiveSettings ask ->
+                    send.accept(new Envelope(self, envelope.from(), spool.settings(ask)));
+            case OrderSpool order ->
+                    spool.take(envelope.from().node(), order)
+                            .ifPresent(
+                                    told -> send.accept(new Envelope(self, envelope.from(), told)));
+            case Message other when Recipients.isFor(other, Address.Role.ADMIN) -> {
+                if (tenure != null) {
+                    tenure.receive(envelope);
+                }
+            }
+            case Message other ->
+                    throw new IllegalArgumentException("not for auto-admin: " + other);
+        }
+        finish();
+    }
+
+    /**
+     * Called when a push to MemDS has failed because the node's process does not run, so that its
+     * MemDS has lost all state. It must not be called for a node that is only unreachable.
+     */
+    public void stopped(NodeId node, long nowNanos, long wallMillis) {
+        begin(nowNanos, wallMillis);
+        if (tenure != null) {
+            tenure.stopped(node);
+        }
+        finish();
+    }
+
+    /** Advances the time. The host calls it about every 50 ms. */
+    public void tick(long nowNanos, long wallMillis) {
+        begin(nowNanos, wallMillis);
+        answers.expire(nowNanos);
+        if (tenure != null) {
+            tenure.tick();
+        } else {
+            leaderChanges.forget(nowNanos);
+        }
+        finish();
+    }
+
+    private void begin(long nowNanos, long wallMillis) {
+        clock.set(nowNanos, wallMillis);
+        if (tenure != null) {
+            tenure.begin(nowNanos);
+        }
+    }
+
+    private void finish() {
+        endIfDeposed();
+        if (tenure != null) {
+            tenure.finish();
+        }
+    }
+
+    private void held(Envelope envelope, List<GroupId> groups) {
+        if (envelope.from().node().equals(self.node())) {
+            shards.add(envelope.from());
+            tellSystemRoute(envelope.from());
+            // Leaders repeat their routes only to the system group's members.
+            groups.forEach(group ->
+                    routes.find(group).ifPresent(route -> routes.put(route, clock.nowNanos())));
+        }
+        if (tenure != null) {
+            tenure.receive(envelope);
+        }
+    }
+
+    /** Tells a shard of this node where to send its reports. */
+    private void tellSystemRoute(Address shard) {
+        routes.find(GroupId.SYSTEM)
+                .ifPresent(route ->
+                        send.accept(new Envelope(self, shard, new PushRoutes(List.of(route)))));
+    }
+
+    private void note(GroupRoute route) {
+        Optional<GroupRoute> before = routes.put(route, clock.nowNanos());
+        if (before.isPresent() && !isNews(route, before.get())) {
+            return;
+        }
+        before.ifPresent(known -> changed(known, route));
+        if (route.group().equals(GroupId.SYSTEM)) {
+            shards.forEach(this::tellSystemRoute);
+        }
+        if (tenure != null) {
+            tenure.led(route.group());
+        }
+    }
+
+    private static boolean isNews(GroupRoute route, GroupRoute known) {
+        return route.ballotRound() >= known.ballotRound()
+                && !(route.leader().equals(known.leader())
+                        && route.members().equals(known.members()));
+    }
+
+    private void changed(GroupRoute before, GroupRoute after) {
+        leaderChanges.note(before, after, clock.nowNanos());
+        if (after.leader().equals(self.node())) {
+            surroundings.host().groupChanged(before, after);
+        }
+    }
+
+    private void call(AdminRequest request, Caller caller) {
+        if (request instanceof AdminRequest.ToEachNode own) {
+            surroundings.host().describe(own, caller);
+        } else if (tenure != null) {
+            tenure.request(request, caller);
+        } else {
+            Optional<NodeId> leader = routes.find(GroupId.SYSTEM).map(GroupRoute::leader);
+            caller.accept(
+                    new AdminResponse.NotLeader(leader.filter(node -> !node.equals(self.node()))));
+        }
+    }
+
+    /** Sends the answer to the sender of a call. */
+    private final class Caller implements Consumer<AdminResponse> {
+        private final Address address;
+        private final long callId;
+
+        Caller(Address address, long callId) {
+            this.address = address;
+            this.callId = callId;
+        }
+
+        @Override
+        public void accept(AdminResponse response) {
+            send.accept(new Envelope(self, address, new AdminAnswer(callId, response)));
+        }
+    }
+
+    /** Returns whether this auto-admin is idle, or leads and has no change in progress. */
+    public boolean isQuiet() {
+        return tenure == null || tenure.isQuiet();
+    }
+
+    /** Returns whether this auto-admin has a tenure. */
+    public boolean isLeading() {
+        return tenure != null;
+    }
+}

@@ -1,0 +1,251 @@
+package dev.stator.controlplane.autoadmin.archive;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.controlplane.autoadmin.context.EpochCheck;
+import dev.stator.model.admin.ControlCall.ArchiveChecked;
+import dev.stator.model.admin.ControlCall.CheckArchive;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Message.ArchiveSettingsTold;
+import dev.stator.protocol.messages.Message.AskArchiveSettings;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Answers {@code stator admin archive-check} during one tenure: whether one place has everything
+ * that the cluster can restore. An operator deletes the other places if it has. So it passes only
+ * on evidence from after the request, and what it does not know is a reason not to pass.
+ */
+final class ArchiveCheck {
+    private static final int RUNS_MAX = 16;
+    private static final int REASONS_MAX = 20;
+
+    private final AdminContext context;
+    private final ArchivePort port;
+    private final ArchiveControl control;
+    private final Function<TableMoment, Verdict> verdicts;
+
+    /** The commands that share the present check, which began after the first call of each. */
+    private final SequencedSet<Integer> runs = new LinkedHashSet<>();
+
+    private final Map<NodeId, ArchiveSettingsTold> settings = new TreeMap<>();
+    private long callId;
+    private long sinceMillis;
+
+    ArchiveCheck(
+            AdminContext context,
+            ArchivePort port,
+            ArchiveControl control,
+            Function<TableMoment, Verdict> verdicts) {
+        this.verdicts = verdicts;
+        this.context = context;
+        this.port = port;
+        this.control = control;
+    }
+
+    void told(NodeId node, ArchiveSettingsTold told) {
+        if (told.callId() == callId) {
+            settings.put(node, told);
+        }
+    }
+
+    ArchiveChecked answer(CheckArchive call) {
+        String place = port.places().getFirst();
+        if (!plain(call.place()).equals(plain(place))) {
+            return ArchiveChecked.failed(
+                    "the cluster archives in %s, and not in %s".formatted(place, call.place()));
+        }
+        if (runs.add(call.run())) {
+            begin();
+        }
+        Reasons reasons = new Reasons();
+        compareNodes(place, reasons);
+        if (!control.isSettled()) {
+            reasons.unknown.add("the archive is not read yet");
+        } else if (context.records().epoch().exists() || !control.tables().isEmpty()) {
+            judgeArchive(place, reasons);
+        }
+        context.records().jobs().jobs().stream()
+                .filter(job -> !job.hasEnded())
+                .forEach(job -> reasons.unknown.add("job " + job.id() + " may read another place"));
+        return new ArchiveChecked(
+                first(reasons.problems), first(reasons.unknown), reasons.isReading);
+    }
+
+    private static final class Reasons {
+        final List<String> problems = new ArrayList<>();
+        final List<String> unknown = new ArrayList<>();
+        boolean isReading;
+    }
+
+    private static List<String> first(List<String> reasons) {
+        return reasons.stream().distinct().limit(REASONS_MAX).toList();
+    }
+
+    /** A bucket's prefix and its endpoint may be written with a last slash. */
+    private static String plain(String place) {
+        return (place + OldEpoch.AT).replace("/" + OldEpoch.AT, OldEpoch.AT);
+    }
+
+    private void begin() {
+        if (runs.size() > RUNS_MAX) {
+            runs.removeFirst();
+        }
+        callId = context.newCallId();
+        sinceMillis = context.wallMillis();
+        settings.clear();
+        control.check();
+        control.demands().wantAll();
+    }
+
+    /** Any storage node can become the archiver, and then writes where its own setting says. */
+    private void compareNodes(String place, Reasons reasons) {
+        for (ClusterNode node : control.storageNodes()) {
+            ArchiveSettingsTold told = settings.get(node.node());
+            String name = "node '" + node.name() + "'";
+            if (told == null) {
+                context.send(Address.admin(node.node()), new AskArchiveSettings(callId));
+                reasons.unknown.add(name + " has not answered");
+            } else if (told.place().isEmpty()) {
+                reasons.problems.add(name + " has no archive");
+            } else if (!plain(told.place()).equals(plain(place))) {
+                reasons.problems.add(name + " archives in " + told.place());
+            } else if (!told.keyId().equals(port.keyId())) {
+                reasons.problems.add(
+                        name + " and the archiver differ in the first key of archiveKeyFile");
+            }
+        }
+    }
+
+    private void judgeArchive(String place, Reasons reasons) {
+        ArchiveStatus status = control.confirmed().orElse(null);
+        List<String> errors =
+                Stream.concat(
+                                control.outage().stream(),
+                                control.others().awaited().map(EpochCheck::error))
+                        .filter(error -> !error.isEmpty())
+                        .toList();
+        reasons.unknown.addAll(errors);
+        if (status == null) {
+            reasons.unknown.add("the archive is not read yet");
+        } else if (control.isChecking()) {
+            reasons.unknown.add("not all objects are read yet");
+            reasons.isReading = errors.isEmpty();
+        } else {
+            control.others().orders().forEach(order -> judgeEpoch(order, place, reasons));
+            judgeLosses(status, reasons);
+            status.findings().stream()
+                    .filter(ArchiveStatus.Finding::isOpen)
+                    .forEach(finding -> reasons.unknown.add(finding.detail()));
+            for (ArchiveAssignment.Table table : control.tables().all()) {
+                if (table.createdMillis() <= sinceMillis && !hasCaughtUp(status, table.id())) {
+                    reasons.unknown.add(
+                            nameOf(table.id()) + " has no restore point since the check began");
+                }
+            }
+        }
+    }
+
+    private boolean hasCaughtUp(ArchiveStatus status, TableId table) {
+        return status.windowOf(table)
+                .filter(window ->
+                        TimeUnit.MICROSECONDS.toMillis(window.latestMicros()) >= sinceMillis)
+                .isPresent();
+    }
+
+    /**
+     * An epoch in another place counts until it expires. One that cannot be read counts through the
+     * losses of its backups and tables. No loss is listed for a deleted table, so it also counts by
+     * itself while such a table is promised to be restorable, unless an operator has given it up.
+     */
+    private void judgeEpoch(EpochCheck.Order order, String place, Reasons reasons) {
+        EpochCheck check = control.others().history().checkOf(order.id());
+        long promisedMillis = sinceMillis - TimeUnit.DAYS.toMillis(ArchivedTables.DAYS_MIN);
+        boolean mustBeWhole =
+                context.records().epoch().earlier().stream()
+                        .anyMatch(earlier ->
+                                order.id().equals(new EpochCheck.Id("", earlier.epoch()))
+                                        && earlier.leftMillis() >= promisedMillis
+                                        && earlier.damage().accepted().isEmpty());
+        String epoch = "epoch %016x".formatted(order.id().epoch());
+        switch (check.contents().orElse(null)) {
+            case EpochCheck.Found found when !found.where().place().equals(place) ->
+                    reasons.problems.add(
+                            "%s is still needed: it has %s, with %s"
+                                    .formatted(
+                                            found.where().place(),
+                                            epoch,
+                                            order.pins().isEmpty() ? "restore points" : "backups"));
+            case EpochCheck.Found found when mustBeWhole ->
+                    found.losses().forEach(loss -> reasons.problems.add(describe(loss)));
+            case EpochCheck.Missing(String cause) when mustBeWhole ->
+                    reasons.problems.add(
+                            epoch
+                                    + " may have tables that were deleted in the last 24 hours: "
+                                    + cause);
+            case null, default -> {}
+        }
+        // An epoch with some damage may still have the restore points of other tables.
+        boolean mayHaveMoments =
+                !(check.contents().orElse(null) instanceof EpochCheck.Missing)
+                        && context.records().epoch().earlier().stream()
+                                .anyMatch(earlier ->
+                                        order.id().equals(new EpochCheck.Id("", earlier.epoch()))
+                                                && !earlier.damage().isAccepted(TableId.NONE)
+                                                && !control.others()
+                                                        .history()
+                                                        .isShortStay(earlier));
+        if ((!check.isComplete() || !check.error().isEmpty()) && (mustBeWhole || mayHaveMoments)) {
+            reasons.unknown.add(epoch + " is not read");
+        }
+    }
+
+    private void judgeLosses(ArchiveStatus status, Reasons reasons) {
+        for (Backup backup : context.records().backups().all()) {
+            String name =
+                    "the backup '%s' of table '%s'".formatted(backup.name(), backup.table().name());
+            if (backup.isCreating()) {
+                reasons.unknown.add(name + " is being created");
+            } else if (backup.state() instanceof Backup.Lost(var moment, String cause)
+                    && moment.isEmpty()) {
+                reasons.problems.add(name + " is lost: " + cause);
+            } else if (!backup.isGone()) {
+                switch (verdicts.apply(backup.moment().orElseThrow())) {
+                    case Verdict.Whole _ -> {}
+                    case Verdict.Unchecked _ -> reasons.unknown.add(name + " is not read");
+                    case Verdict.Lost(String cause) ->
+                            reasons.problems.add(name + " is lost: " + cause);
+                }
+            }
+        }
+        Stream.concat(control.others().losses(), status.moments().losses().stream())
+                .forEach(loss -> reasons.problems.add(describe(loss)));
+    }
+
+    private String describe(ArchivedMoments.Loss loss) {
+        return "restore points of %s are lost: %s".formatted(nameOf(loss.table()), loss.cause());
+    }
+
+    private String nameOf(TableId table) {
+        return context.tables()
+                .find(table)
+                .map(record -> "table '" + record.table().name() + "'")
+                .orElse(table.equals(TableId.NONE) ? "the list of tables" : "a deleted table");
+    }
+}

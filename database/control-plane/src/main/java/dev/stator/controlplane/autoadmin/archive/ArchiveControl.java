@@ -1,0 +1,590 @@
+package dev.stator.controlplane.autoadmin.archive;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.controlplane.autoadmin.context.EpochCheck;
+import dev.stator.controlplane.autoadmin.records.EpochRecord;
+import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveAssignment.Claim;
+import dev.stator.protocol.archive.ArchiveAssignment.NewBackups;
+import dev.stator.protocol.archive.ArchiveListing;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Message.SpoolReported;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the archive for one tenure, on a node that has one. It claims the epoch, and continues it
+ * only if the cluster's history is the one that the latest manifest was made of: the manifest has a
+ * known token, and no node is behind what was folded of it. Otherwise the directories are copies,
+ * and a new epoch begins.
+ */
+final class ArchiveControl {
+    private static final int SCRUB_MARKS_MAX = 16_384;
+
+    /** The archivist needs marks from after a confirmation, so a repeated call is no new one. */
+    private static final long CONFIRMED_MILLIS = TimeUnit.MINUTES.toMillis(4);
+
+    /** A wrong clock may show the time of a confirmation again, which must be forgotten by then. */
+    private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final AdminContext context;
+    private final ArchivePort port;
+    private final ArchivedTables tables;
+    private final EpochClaim epoch;
+    private final SpoolPoll poll;
+    private final Demands demands;
+    private final BaseOrders bases;
+    private final ArchiveEvents events;
+    private final OtherEpochs others;
+    private final Protection protection;
+
+    /** The tables whose losses in the present epoch the archivist is to give up. */
+    private final Set<TableId> accepted = new TreeSet<>();
+
+    private @Nullable ArchiveAssignment assigned;
+    private long checkDemand;
+    private long confirmedMillis;
+    private long confirmedNanos;
+    private NewBackups newBackups = NewBackups.NONE;
+    private boolean hasNews;
+    private boolean knowsTables;
+
+    /**
+     * Whether the check of the present epoch has met an outage, so that it could record no loss.
+     */
+    private boolean isCheckHeldUp;
+
+    ArchiveControl(AdminContext context, ArchivePort port, long term) {
+        this.context = context;
+        this.port = port;
+        tables = new ArchivedTables(context.tables(), port.archivesAll());
+        epoch = new EpochClaim(context, port);
+        poll = new SpoolPoll(context, term);
+        demands = new Demands(context, poll, term);
+        bases = new BaseOrders(context, poll, term);
+        events = new ArchiveEvents(context);
+        others = new OtherEpochs(context, port.places(), epoch, poll, tables);
+        protection = new Protection(context);
+    }
+
+    OtherEpochs others() {
+        return others;
+    }
+
+    /** Returns the lost moments of the present epoch. */
+    List<Loss> losses() {
+        return confirmed().map(status -> status.moments().losses()).orElse(List.of());
+    }
+
+    boolean hasLost(TableId table) {
+        return losses().stream().anyMatch(loss -> loss.table().equals(table));
+    }
+
+    void accept(TableId table) {
+        if (hasLost(table)) {
+            accepted.add(table);
+        }
+    }
+
+    /** Adds the moments of earlier epochs to a table's window in the present one. */
+    Optional<Window> restorable(TableId table, Optional<Window> present) {
+        return others.history().window(table, present, others.promisedMicros(table));
+    }
+
+    /** Returns whether the table may lose its items; see {@link ArchiveAdmin#hasMomentOf}. */
+    boolean hasMomentOf(TableId id) {
+        if (isCheckHeldUp()) {
+            return false;
+        }
+        Optional<ArchiveStatus> status = confirmed();
+        if (status.isPresent()) {
+            return hasMomentOf(id, status.get());
+        }
+        return epoch.record().seen().place().equals(port.places().getFirst())
+                && context.tables()
+                        .find(id)
+                        .map(TableRecord::table)
+                        .filter(context.records().protectedTables()::has)
+                        .isPresent();
+    }
+
+    /** What was read of earlier epochs counts only while their stores answer. */
+    private boolean hasMomentOf(TableId id, ArchiveStatus status) {
+        Optional<Window> present = status.windowOf(id);
+        return isUseful(id, present)
+                || (others.awaited().allMatch(check -> check.error().isEmpty())
+                        && isUseful(id, restorable(id, present)));
+    }
+
+    /** Moments from before a table was filled do not count, nor those of an earlier period. */
+    private boolean isUseful(TableId id, Optional<Window> moments) {
+        long sinceMillis =
+                context.tables()
+                        .find(id)
+                        .map(record -> usefulSinceMillis(record.table()))
+                        .orElse(0L);
+        return moments.filter(window ->
+                        window.latestMicros() >= TimeUnit.MILLISECONDS.toMicros(sinceMillis))
+                .isPresent();
+    }
+
+    private long usefulSinceMillis(TableDescriptor table) {
+        PointInTimeRecovery recovery = table.settings().recovery();
+        boolean wasFilled =
+                !table.isBeingFilled()
+                        && table.completeSinceMillis() != table.identity().createdAtMillis();
+        return Math.max(
+                wasFilled ? context.pastMillis(table.completeSinceMillis()) : 0,
+                recovery == null || port.archivesAll()
+                        ? 0
+                        : context.pastMillis(recovery.sinceMillis()));
+    }
+
+    ArchivedTables tables() {
+        return tables;
+    }
+
+    BaseOrders bases() {
+        return bases;
+    }
+
+    Demands demands() {
+        return demands;
+    }
+
+    Optional<Claim> claim() {
+        return epoch.claim();
+    }
+
+    void changed(TableRecord record) {
+        hasNews |= tables.changed(record);
+        protection.changed(record);
+    }
+
+    void tick() {
+        if (context.records().level() < FeatureLevel.ARCHIVE) {
+            return;
+        }
+        hasNews |= tables.askHolders();
+        epoch.advance(!tables.isEmpty());
+        status().ifPresent(this::judge);
+        Optional<ArchiveStatus> confirmed = confirmed();
+        demands.advance(confirmed);
+        others.tick(confirmed, checkDemand);
+        confirmed
+                .filter(_ -> !others.isReading(0))
+                .ifPresent(status -> protection.review(table -> hasMomentOf(table, status)));
+        accepted.removeIf(table -> !hasLost(table));
+        confirmed.ifPresent(status -> hasNews |= bases.advance(status));
+        watchCheck();
+        if (context.nowNanos() - confirmedNanos >= FORGOTTEN_NANOS) {
+            confirmedMillis = 0;
+        }
+        epoch.claim().ifPresent(this::assign);
+        knowsTables |= port.archivesAll() || arePinsLoaded();
+        if (knowsTables) { // Nodes drop the entries of a table that their orders leave out.
+            ask();
+        }
+    }
+
+    /** A tenure reads backups and exports after the tables, and they keep theirs archived. */
+    private boolean arePinsLoaded() {
+        return context.records().backups().isLoaded()
+                && (context.records().transfers().isLoaded() || !context.host().hasBuckets());
+    }
+
+    /** A check that an earlier tenure has left held up is made again. */
+    private void watchCheck() {
+        if (!epoch.isSettled()) {
+            return;
+        }
+        if (checkDemand == 0 && isCheckHeldUp()) {
+            check();
+        }
+        isCheckHeldUp = isCheckingPresentEpoch() && (isCheckHeldUp() || outage().isPresent());
+        protection.noteCheck(isCheckHeldUp);
+    }
+
+    /** Returns what the archivist has told of the present claim. */
+    private Optional<ArchiveStatus> status() {
+        return epoch.claim()
+                .flatMap(claim -> port.status().filter(told -> told.token() == claim.token()));
+    }
+
+    private Optional<ArchiveStatus> open() {
+        return status().filter(status -> status.state() == ArchiveStatus.State.OPEN);
+    }
+
+    /** Returns the status once the epoch is known to hold this cluster's history. */
+    Optional<ArchiveStatus> confirmed() {
+        return epoch.claim().filter(Claim::isConfirmed).flatMap(_ -> open());
+    }
+
+    private void judge(ArchiveStatus status) {
+        if (status.state() == ArchiveStatus.State.FOREIGN) {
+            leave(status.lastError(), false);
+            return;
+        }
+        if (isOldCopy(status)) {
+            leave("the object store has only an old copy of it", true);
+            return;
+        }
+        if (status.manifest().number() > 0) {
+            epoch.noteManifest();
+        } else if (status.state() == ArchiveStatus.State.OPEN && epoch.record().hasManifest()) {
+            leave("it is not in the place that 'archive' now names", true);
+            return;
+        }
+        events.see(status);
+        if (status.state() == ArchiveStatus.State.OPEN
+                && confirmed().isEmpty()
+                && (status.manifest().number() == 0 || haveAllAnswered(status))) {
+            epoch.confirm();
+            hasNews = true;
+        }
+    }
+
+    private boolean haveAllAnswered(ArchiveStatus status) {
+        List<NodeId> present = poll.presentNodes();
+        return !present.isEmpty()
+                && present.stream()
+                        .allMatch(node ->
+                                poll.answerOf(node)
+                                        .flatMap(SpoolPoll.Answer::statusBefore)
+                                        .filter(before -> before.token() == status.token())
+                                        .isPresent());
+    }
+
+    /** Going on from it would make two epochs of one name, and delete the later objects. */
+    private boolean isOldCopy(ArchiveStatus status) {
+
+        return status.manifest().number() > 0
+                && status.manifest().number() < epoch.record().seen().manifest();
+    }
+
+    private void leave(String cause, boolean isMissing) {
+        epoch.leave(cause, isMissing);
+        bases.clear();
+    }
+
+    private void assign(Claim claim) {
+        hasNews |= tables.askHolders();
+        ArchiveAssignment assignment =
+                new ArchiveAssignment(
+                        claim,
+                        poll.vouched(),
+                        tables.all(),
+                        tables.pins(),
+                        poll.contradictions(),
+                        checkDemand,
+                        context.records().level(),
+                        List.copyOf(accepted),
+                        others.needs(),
+                        demands.awaited(),
+                        confirmedMillis,
+                        newBackups);
+        if (!assignment.equals(assigned)) {
+            assigned = assignment;
+            port.assign(assignment);
+        }
+    }
+
+    private void ask() {
+        long confirmedEpoch = confirmed().map(ArchiveStatus::epoch).orElse(0L);
+        Optional<ArchiveStatus> open = open();
+        boolean hurries =
+                hasNews || demands.isUnderWay() || (open.isPresent() && confirmedEpoch == 0);
+        hasNews = false;
+        poll.ask(
+                hurries,
+                open,
+                node ->
+                        new ArchiveOrders(
+                                confirmedEpoch,
+                                port.archivesAll(),
+                                tables.ids(context.records().level()),
+                                bases.of(node.node()),
+                                demands.demand(),
+                                detailFor(node)));
+    }
+
+    private Optional<ArchiveOrders.Detail> detailFor(ClusterNode node) {
+        return context.records().level() < FeatureLevel.HELD_COPIES || tables.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ArchiveOrders.Detail(foldedFor(node), demands.ordered()));
+    }
+
+    /** A node that leaves takes its disk along, so it holds nothing back. */
+    private Optional<ArchiveOrders.Folded> foldedFor(ClusterNode node) {
+        if (node.leaves()) {
+            return Optional.empty();
+        }
+        Map<GroupId, Long> reached =
+                confirmed().map(status -> status.moments().reachedLsns()).orElse(Map.of());
+        List<ArchiveOrders.Reached> groups = new ArrayList<>();
+        for (GroupId group :
+                poll.answerOf(node.node())
+                        .map(told -> told.report().heldGroups())
+                        .orElse(List.of())) {
+            Long lsn = reached.get(group);
+            if (lsn != null || tables.isNeverArchived(group)) {
+                groups.add(new ArchiveOrders.Reached(group, lsn != null ? lsn : Long.MAX_VALUE));
+            }
+        }
+        return Optional.of(new ArchiveOrders.Folded(groups));
+    }
+
+    void reported(NodeId node, SpoolReported told) {
+        long wantedBefore =
+                poll.answerOf(node)
+                        .map(known -> known.report().doubts().uploadsWanted())
+                        .orElse(0L);
+        Optional<SpoolPoll.Answer> answer = poll.told(node, told);
+        if (answer.isEmpty()) {
+            return;
+        }
+        events.see(node, told.report().spool());
+        long wanted = told.report().doubts().uploadsWanted();
+        if (wanted != 0 && wanted != wantedBefore) {
+            serveScrub();
+        }
+        epoch.claim().ifPresent(claim -> take(node, answer.get(), claim));
+    }
+
+    /**
+     * A scrub names no table. In a large archive it gets uploads at once, and marks in their turn.
+     */
+    private void serveScrub() {
+        if (confirmed().map(status -> status.moments().reachedLsns().size()).orElse(0)
+                <= SCRUB_MARKS_MAX) {
+            demands.wantAll();
+        } else {
+            demands.want(TableId.NONE);
+        }
+    }
+
+    private void take(NodeId node, SpoolPoll.Answer answer, Claim claim) {
+        boolean isBehind =
+                answer.statusBefore()
+                        .filter(before -> before.token() == claim.token())
+                        .filter(before ->
+                                before.manifest().isAheadOf(node, answer.report().uploads()))
+                        .isPresent();
+        if (isBehind) {
+            leave(
+                    "it holds log objects of node '%s' that the node's directory has not written, so that directory is a copy"
+                            .formatted(context.name(node)),
+                    false);
+        } else {
+            assign(claim);
+        }
+    }
+
+    /** Returns the last error of the archivist, or of the uploads of a node that is not away. */
+    Optional<String> outage() {
+        return Stream.concat(
+                        status().map(ArchiveStatus::lastError).stream(),
+                        poll.presentNodes().stream()
+                                .flatMap(node -> reportOf(node).stream())
+                                .map(report -> report.spool().lastError()))
+                .filter(error -> !error.isEmpty())
+                .findFirst();
+    }
+
+    /** Returns whether nobody waits for the archive, and the epoch is settled. */
+    boolean isQuiet() {
+        return tables.isEmpty() || (confirmed().isPresent() && demands.isQuiet());
+    }
+
+    /** Tells the archivist that the clocks are right now, and asks for the marks that it needs. */
+    void confirmClock() {
+        long ageMillis = context.wallMillis() - confirmedMillis;
+        if (ageMillis < 0 || ageMillis >= CONFIRMED_MILLIS) {
+            confirmedMillis = context.wallMillis();
+            confirmedNanos = context.nowNanos();
+        }
+        demands.wantAll();
+    }
+
+    /** Asks the archivist to read all objects now. */
+    void check() {
+        checkDemand = context.newCallId();
+    }
+
+    /** Returns whether objects remain to be read for the last {@link #check}. */
+    boolean isChecking() {
+        return isCheckingPresentEpoch()
+                || (checkDemand != 0
+                        && others.awaited().anyMatch(check -> check.demandServed() != checkDemand));
+    }
+
+    private boolean isCheckingPresentEpoch() {
+        long served = status().map(told -> told.check().demandServed()).orElse(0L);
+        return checkDemand != 0 && epoch.record().exists() && served != checkDemand;
+    }
+
+    boolean isCheckHeldUp() {
+        return isCheckHeldUp || context.records().protectedTables().isCheckHeldUp();
+    }
+
+    /** Returns whether the records of the epoch and of the backups are read. */
+    boolean isSettled() {
+        return epoch.isSettled();
+    }
+
+    List<ClusterNode> storageNodes() {
+        return poll.storageNodes();
+    }
+
+    /** A demand names the tables of all earlier ones, unless these are served. */
+    long checkForBackup(TableId table) {
+        Set<TableId> wanted = new TreeSet<>(Set.of(table));
+        if (confirmed().map(status -> status.moments().backupsChecked()).orElse(0L)
+                < newBackups.demand()) {
+            wanted.addAll(newBackups.tables());
+        }
+        newBackups = new NewBackups(newBackups.demand() + 1, wanted);
+        return newBackups.demand();
+    }
+
+    /** Returns whether a node that is not away has entries that are not folded yet. */
+    boolean hasUnfolded(NodeId node) {
+        Optional<ArchiveStatus> status = confirmed();
+        return reportOf(node)
+                .filter(report ->
+                        report.spool().bytes() > 0
+                                || !report.heldGroups().isEmpty()
+                                || (status.isPresent()
+                                        && !status.get()
+                                                .manifest()
+                                                .hasFolded(node, report.uploads())))
+                .isPresent();
+    }
+
+    /** Returns the error that keeps such entries from being folded. */
+    Optional<String> obstacleOf(NodeId node) {
+        return Stream.concat(
+                        reportOf(node).map(report -> report.spool().lastError()).stream(),
+                        status().map(ArchiveStatus::lastError).stream())
+                .filter(error -> !error.isEmpty() && hasUnfolded(node))
+                .findFirst();
+    }
+
+    private Optional<ArchiveReport> reportOf(NodeId node) {
+        return poll.answerOf(node)
+                .filter(_ -> !context.failures().isAway(node))
+                .map(SpoolPoll.Answer::report);
+    }
+
+    void end() {
+        others.end();
+        if (assigned != null) {
+            port.dismiss();
+        }
+    }
+
+    ArchiveListing list(Optional<Long> startAfter) {
+        EpochRecord record = epoch.record();
+        Optional<ArchiveStatus> status = status();
+        Optional<ArchiveStatus> confirmed = confirmed();
+        List<ArchiveAssignment.Table> rest =
+                startAfter
+                        .filter(id -> id != 0)
+                        .map(TableId::new)
+                        .map(tables.all()::after)
+                        .orElse(tables.all());
+        int tablesMax =
+                startAfter.isPresent()
+                        ? ArchiveListing.TABLES_MAX
+                        : ArchiveListing.UNPAGED_TABLES_MAX;
+        boolean hasMore =
+                context.records().level() >= FeatureLevel.LARGE_ARCHIVES && rest.size() > tablesMax;
+        List<ArchiveAssignment.Table> page = hasMore ? rest.subList(0, tablesMax) : rest;
+        return new ArchiveListing(
+                port.location(),
+                context.wallMillis(),
+                Optional.of(
+                                new ArchiveListing.Epoch(
+                                        record.epoch(), record.sinceMillis(), record.cause()))
+                        .filter(_ -> record.exists()),
+                status.map(this::listed),
+                isChecking(),
+                page.stream().map(table -> list(table, confirmed)).toList(),
+                poll.storageNodes().stream()
+                        .map(node ->
+                                new ArchiveListing.Node(
+                                        node.name(),
+                                        reportOf(node.node()).map(ArchiveReport::spool)))
+                        .toList(),
+                hasMore ? Optional.of(page.getLast().id().value()) : Optional.empty());
+    }
+
+    /** Returns the status without windows, and with the error of another epoch's store. */
+    private ArchiveStatus listed(ArchiveStatus status) {
+        return status.withoutWindows(
+                Stream.concat(
+                                Stream.of(status.lastError()),
+                                others.awaited().map(EpochCheck::error))
+                        .filter(error -> !error.isEmpty())
+                        .findFirst()
+                        .orElse(""));
+    }
+
+    private ArchiveListing.Table list(
+            ArchiveAssignment.Table table, Optional<ArchiveStatus> status) {
+        Optional<TableDescriptor> described =
+                context.tables().find(table.id()).map(TableRecord::table);
+        long createdMillis = described.map(known -> known.identity().createdAtMillis()).orElse(0L);
+        long filledMillis =
+                described
+                        .map(TableDescriptor::completeSinceMillis)
+                        .filter(millis -> millis != createdMillis)
+                        .map(context::pastMillis)
+                        .orElse(0L);
+        return new ArchiveListing.Table(
+                table.id(),
+                described.map(TableDescriptor::accountId).orElse(""),
+                described.map(TableDescriptor::name).orElse(""),
+                table.retentionMillis(),
+                status.flatMap(told -> told.windowOf(table.id()))
+                        .flatMap(present -> restorable(table.id(), Optional.of(present)))
+                        .filter(known ->
+                                described.filter(TableDescriptor::isBeingFilled).isEmpty()
+                                        && known.latestMicros()
+                                                >= TimeUnit.MILLISECONDS.toMicros(filledMillis))
+                        .map(known -> since(known, Math.max(createdMillis, filledMillis))));
+    }
+
+    /** The archive takes a table for empty before its creation, so a window can begin earlier. */
+    private Window since(Window window, long createdMillis) {
+        long created =
+                Math.min(
+                        TimeUnit.MILLISECONDS.toMicros(context.pastMillis(createdMillis)),
+                        window.latestMicros());
+        return new Window(
+                window.table(),
+                Math.max(window.earliestMicros(), created),
+                window.latestMicros(),
+                window.gaps());
+    }
+}

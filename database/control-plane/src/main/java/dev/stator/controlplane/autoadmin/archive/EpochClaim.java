@@ -1,0 +1,238 @@
+package dev.stator.controlplane.autoadmin.archive;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.controlplane.autoadmin.records.Commit;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch;
+import dev.stator.controlplane.autoadmin.records.EpochRecord;
+import dev.stator.protocol.archive.ArchiveAssignment.Claim;
+import dev.stator.protocol.encoding.FeatureLevel;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * A tenure's claim to the archive's epoch. Its token is committed in the system group before any
+ * manifest carries it. So a cluster knows every token that it has published, and a copy of that
+ * cluster knows none that came after the copy was made.
+ *
+ * <pre>
+ * UNREAD     the record is not read yet
+ * BUSY       a task reads the record, or commits a token
+ * UNCLAIMED  the cluster has never archived, and no table needs it
+ * CLAIMED    the token is committed; the archivist may read the epoch
+ * CONFIRMED  no node is behind the latest manifest; the archivist may write
+ * </pre>
+ */
+final class EpochClaim {
+    /** The record remembers so many earlier epochs. */
+    static final int EARLIER_MAX = 64;
+
+    private enum Phase {
+        UNREAD,
+        BUSY,
+        UNCLAIMED,
+        CLAIMED,
+        CONFIRMED
+    }
+
+    private final AdminContext context;
+    private final ArchivePort port;
+    private Phase phase = Phase.UNREAD;
+    private boolean isNoting;
+
+    /** The epochs that were left before the feature level allowed to record them. */
+    private final List<EarlierEpoch> unrecorded = new ArrayList<>();
+
+    EpochClaim(AdminContext context, ArchivePort port) {
+        this.context = context;
+        this.port = port;
+    }
+
+    /**
+     * @param isNeeded whether some table is to be archived. A cluster that has an epoch claims it
+     *     regardless, because its old data must still expire
+     */
+    void advance(boolean isNeeded) {
+        if (phase == Phase.UNREAD) {
+            phase = Phase.BUSY;
+            context.tasks().submit(() -> context.records().loadEpoch(this::read));
+        } else if (phase == Phase.UNCLAIMED && isNeeded) {
+            commit(this::continued);
+        }
+    }
+
+    private void read() {
+        phase = Phase.UNCLAIMED;
+        if (record().exists()) {
+            commit(this::continued);
+        }
+        context.tasks().finished();
+    }
+
+    private EpochRecord continued(EpochRecord before) {
+        return before.exists()
+                ? before.continuedBy(newToken())
+                : before.begunBy(newToken(), context.wallMillis(), "");
+    }
+
+    /**
+     * Leaves the epoch as it is, and begins another.
+     *
+     * @param cause for operators
+     * @param isMissing whether the archive's place does not have it
+     */
+    void leave(String cause, boolean isMissing) {
+        if (claim().isPresent()) {
+            commit(before -> {
+                if (unrecorded.stream().noneMatch(known -> known.epoch() == before.epoch())) {
+                    unrecorded.add(
+                            new EarlierEpoch(
+                                    before.epoch(),
+                                    before.sinceMillis(),
+                                    context.wallMillis(),
+                                    isMissing,
+                                    before.seen(),
+                                    EarlierEpoch.Damage.NONE));
+                }
+                return before.begunBy(newToken(), context.wallMillis(), cause);
+            });
+        }
+    }
+
+    boolean recordsHistory() {
+        return context.records().level() >= FeatureLevel.EARLIER_EPOCHS;
+    }
+
+    /** Changes what the record says of the history. It needs {@link #recordsHistory}. */
+    void note(UnaryOperator<EpochRecord> change, Runnable then) {
+        context.tasks().submit(() -> write(before -> change.apply(before).next(), then));
+    }
+
+    /** Adds the epochs that were left and the place of a new one. */
+    private EpochRecord completed(EpochRecord next) {
+        List<EarlierEpoch> earlier = new ArrayList<>(next.earlier());
+        unrecorded.stream()
+                .filter(left ->
+                        next.earlier().stream().noneMatch(known -> known.epoch() == left.epoch()))
+                .forEach(earlier::add);
+        while (earlier.size() > EARLIER_MAX) {
+            EarlierEpoch least =
+                    Collections.min(
+                            earlier,
+                            Comparator.comparing(this::hasBackups)
+                                    .thenComparing(each -> !each.hasExpired(context.wallMillis()))
+                                    .thenComparingLong(
+                                            each -> each.leftMillis() - each.sinceMillis()));
+            earlier.remove(least);
+            context.journal()
+                    .note(
+                            "the archive has more than %d earlier epochs, and epoch %016x leaves the recovery windows"
+                                    .formatted(EARLIER_MAX, least.epoch()));
+        }
+        return next.with(
+                next.tokens().size() == 1 && next.seen().place().isEmpty()
+                        ? new EarlierEpoch.Seen(port.places().getFirst(), 0, 0, 0)
+                        : next.seen(),
+                earlier);
+    }
+
+    private boolean hasBackups(EarlierEpoch earlier) {
+        return context.records().backups().all().stream()
+                .flatMap(backup -> backup.moment().stream())
+                .anyMatch(moment -> moment.epoch() == earlier.epoch());
+    }
+
+    /** Returns whether the record is read, and no token is being committed. */
+    boolean isSettled() {
+        return phase != Phase.UNREAD && phase != Phase.BUSY;
+    }
+
+    private long newToken() {
+        return Math.max(1, port.newToken() & Long.MAX_VALUE);
+    }
+
+    /**
+     * Records that the claimed epoch has a manifest. Tasks run in order, so this precedes any
+     * leaving.
+     */
+    void noteManifest() {
+        if (!record().hasManifest() && !isNoting) {
+            isNoting = true;
+            context.tasks().submit(() -> write(EpochRecord::withManifest, () -> isNoting = false));
+        }
+    }
+
+    private void commit(UnaryOperator<EpochRecord> change) {
+        phase = Phase.BUSY;
+        context.tasks().submit(() -> write(change, () -> phase = Phase.CLAIMED));
+    }
+
+    private void write(UnaryOperator<EpochRecord> change, Runnable written) {
+        EpochRecord before = record();
+        boolean isComplete = recordsHistory();
+        EpochRecord after = isComplete ? completed(change.apply(before)) : change.apply(before);
+        context.records()
+                .replace(
+                        before,
+                        after,
+                        commit -> {
+                            if (commit != Commit.DONE) {
+                                context.records().loadEpoch(() -> write(change, written));
+                                return;
+                            }
+                            if (isComplete) {
+                                unrecorded.clear();
+                            }
+                            written.run();
+                            if (before.exists() && after.epoch() != before.epoch()) {
+                                noteLeft(before, after);
+                            }
+                            context.tasks().finished();
+                        });
+    }
+
+    private void noteLeft(EpochRecord before, EpochRecord after) {
+        context.journal()
+                .note(
+                        "the archive begins epoch %016x in %s; epoch %016x is left as it is: %s"
+                                .formatted(
+                                        after.epoch(),
+                                        port.location(),
+                                        before.epoch(),
+                                        after.cause()));
+    }
+
+    void confirm() {
+        if (phase == Phase.CLAIMED) {
+            phase = Phase.CONFIRMED;
+        }
+    }
+
+    /** Returns the record as it was last read or written. */
+    EpochRecord record() {
+        return context.records().epoch();
+    }
+
+    /** Returns the claim while its token is committed. */
+    Optional<Claim> claim() {
+        if (phase != Phase.CLAIMED && phase != Phase.CONFIRMED) {
+            return Optional.empty();
+        }
+        EpochRecord record = record();
+        return Optional.of(
+                new Claim(
+                        record.epoch(),
+                        record.tokens().getLast(),
+                        record.tokens(),
+                        phase == Phase.CONFIRMED,
+                        record.earlier().reversed().stream()
+                                .mapToLong(earlier -> earlier.seen().retentionMillis())
+                                .filter(millis -> millis > 0)
+                                .findFirst()
+                                .orElse(0)));
+    }
+}

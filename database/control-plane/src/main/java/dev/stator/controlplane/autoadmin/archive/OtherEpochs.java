@@ -1,0 +1,457 @@
+package dev.stator.controlplane.autoadmin.archive;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.EpochCheck;
+import dev.stator.controlplane.autoadmin.context.EpochCheck.Found;
+import dev.stator.controlplane.autoadmin.records.BackupRecords;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch.Damage;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch.Seen;
+import dev.stator.controlplane.autoadmin.records.EpochRecord;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveAssignment.Pin;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.format.Dating;
+import dev.stator.replication.NodeId;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Has the earlier epochs and those of adopted backups checked during one tenure, and records the
+ * results.
+ *
+ * <p>It also records how far the present epoch has come. A copy of the directories has that record
+ * as it was when the copy was made, so both clusters know a moment up to which their histories are
+ * the same.
+ */
+final class OtherEpochs {
+    private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The progress is recorded after writes, and so often without them. */
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** In the long run it is recorded at most so often, since the archive keeps each version. */
+    private static final long PROGRESS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final int PROGRESS_BURST = 60;
+
+    /** A former place that fails for so long, while the present one works, counts as missing. */
+    private static final long OUTAGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+
+    private record Sorted(Found found, List<Window> byLatest) {}
+
+    private final AdminContext context;
+    private final List<String> places;
+    private final EpochClaim claim;
+    private final SpoolPoll poll;
+    private final ArchivedTables tables;
+    private final Map<Long, Long> failsSinceNanos = new TreeMap<>();
+    private final Map<Long, Sorted> sorted = new TreeMap<>();
+    private List<EpochCheck.Order> orders = List.of();
+    private List<ArchiveAssignment.Need> needs = List.of();
+    private Map<EpochCheck.Id, EpochCheck> checks = Map.of();
+    private Map<Long, List<Loss>> losses = Map.of();
+    private long orderedVersion = -1;
+    private long orderedChanges;
+    private long reviewedNanos;
+    private long retentionMillis;
+    private boolean isReviewed;
+    private boolean isNoting;
+    private long progressNanos;
+    private long allowedNanos;
+    private Optional<ArchiveStatus> recorded = Optional.empty();
+
+    OtherEpochs(
+            AdminContext context,
+            List<String> places,
+            EpochClaim claim,
+            SpoolPoll poll,
+            ArchivedTables tables) {
+        this.context = context;
+        this.places = places;
+        this.claim = claim;
+        this.poll = poll;
+        this.tables = tables;
+        reviewedNanos = context.nowNanos();
+        allowedNanos = context.nowNanos() - PROGRESS_BURST * PROGRESS_NANOS;
+    }
+
+    EpochHistory history() {
+        return new EpochHistory(claim.record(), places, checks);
+    }
+
+    /**
+     * @param status of the present epoch, once that is confirmed
+     */
+    void tick(Optional<ArchiveStatus> status, long demand) {
+        if (!claim.isSettled()) {
+            return;
+        }
+        status.ifPresent(told ->
+                retentionMillis = TimeUnit.MICROSECONDS.toMillis(told.moments().retentionMicros()));
+        if (context.nowNanos() - reviewedNanos >= REVIEW_NANOS) {
+            reviewedNanos = context.nowNanos();
+            orderedVersion = -1;
+        }
+        order();
+        Map<EpochCheck.Id, EpochCheck> before = checks;
+        checks = new LinkedHashMap<>();
+        context.host().oldArchives().ifPresent(port -> checks.putAll(port.check(orders, demand)));
+        boolean works = status.filter(told -> told.lastError().isEmpty()).isPresent();
+        claim.record().earlier().forEach(earlier -> limitOutage(earlier, works));
+        isReviewed &= checks.equals(before);
+        if (status.isPresent() && !isReviewed) {
+            review(status.get());
+            isReviewed = true;
+        }
+    }
+
+    /** Otherwise nobody could accept that a former store is gone. */
+    private void limitOutage(EarlierEpoch earlier, boolean presentWorks) {
+        EpochCheck check = history().checkOf(earlier);
+        long nowNanos = context.nowNanos();
+        if (!presentWorks || check.error().isEmpty() || places.contains(earlier.seen().place())) {
+            failsSinceNanos.remove(earlier.epoch());
+        } else if (nowNanos - failsSinceNanos.computeIfAbsent(earlier.epoch(), _ -> nowNanos)
+                >= OUTAGE_NANOS_MAX) {
+            checks.put(new EpochCheck.Id("", earlier.epoch()), check.asMissing());
+        }
+    }
+
+    /** Returns the time by which windows end, which no jump of the clock advances. */
+    private long nowMillis() {
+        return retentionMillis == 0
+                ? context.wallMillis()
+                : Math.min(context.wallMillis(), retentionMillis);
+    }
+
+    private void order() {
+        BackupRecords backups = context.records().backups();
+        EpochRecord record = claim.record();
+        if (orderedVersion == record.version() && orderedChanges == backups.changes()) {
+            return;
+        }
+        orderedVersion = record.version();
+        orderedChanges = backups.changes();
+        isReviewed = false;
+        orders =
+                history()
+                        .orders(
+                                backups.all().stream()
+                                        .flatMap(backup -> backup.moment().stream())
+                                        .toList(),
+                                nowMillis());
+        Map<Long, Long> until = new TreeMap<>();
+        Map<Long, List<Pin>> pins = new TreeMap<>();
+        for (EarlierEpoch earlier : record.earlier()) {
+            until.put(earlier.epoch(), earlier.untilMicros());
+            pins.put(earlier.epoch(), List.of());
+        }
+        orders.stream()
+                .filter(order -> order.id().cluster().isEmpty())
+                .forEach(order -> pins.put(order.id().epoch(), order.pins()));
+        needs =
+                pins.entrySet().stream()
+                        .map(each ->
+                                new ArchiveAssignment.Need(
+                                        each.getKey(),
+                                        until.getOrDefault(each.getKey(), 0L),
+                                        each.getValue()))
+                        .toList();
+    }
+
+    /** Returns the epochs that backups or windows need. */
+    List<EpochCheck.Order> orders() {
+        order();
+        return orders;
+    }
+
+    List<ArchiveAssignment.Need> needs() {
+        order();
+        return needs;
+    }
+
+    private void review(ArchiveStatus status) {
+        EpochHistory history = history();
+        EpochRecord record = history.record();
+
+        losses = new LinkedHashMap<>();
+        for (EarlierEpoch earlier : record.earlier()) {
+            losses.put(
+                    earlier.epoch(),
+                    history.damagedTables(earlier, tables.all())
+                            .filter(table -> !table.equals(TableId.NONE))
+                            .flatMap(table ->
+                                    history
+                                            .losses(
+                                                    earlier,
+                                                    table,
+                                                    status.windowOf(table),
+                                                    promisedMicros(table))
+                                            .stream())
+                            .toList());
+        }
+        if (isNoting || !claim.recordsHistory()) {
+            return;
+        }
+        Seen seen = progress(status).orElse(record.seen());
+        List<Loss> lost = Stream.concat(losses(), status.moments().losses().stream()).toList();
+        if (!seen.equals(record.seen())
+                || !record.withLost(lost).equals(record)
+                || !checked().equals(record.earlier())) {
+            isNoting = true;
+            claim.note(
+                    before ->
+                            before.withLost(lost)
+                                    .with(
+                                            before.epoch() == status.epoch() ? seen : before.seen(),
+                                            checked()),
+                    () -> {
+                        isNoting = false;
+                        tellMistakes(history);
+                    });
+        }
+    }
+
+    private void tellMistakes(EpochHistory before) {
+        for (EarlierEpoch earlier : before.record().earlier()) {
+            if (before.wasMistake(earlier)
+                    && earlier.leftMillis() > 0
+                    && !earlier.damage().isAccepted(TableId.NONE)) {
+                context.journal()
+                        .note(
+                                "the archive is back in its place, and recovery windows may have a gap from %s to %s: %s"
+                                        .formatted(
+                                                Instant.ofEpochMilli(earlier.sinceMillis()),
+                                                Instant.ofEpochMilli(earlier.leftMillis()),
+                                                before.absence(earlier).orElseThrow()));
+            }
+        }
+    }
+
+    /** Returns how far the present epoch has come, if that is to be recorded now. */
+    private Optional<Seen> progress(ArchiveStatus status) {
+        long nowNanos = context.nowNanos();
+        ArchivedMoments moments = status.moments();
+        ArchivedMoments before =
+                recorded.filter(known -> known.token() == status.token())
+                        .map(ArchiveStatus::moments)
+                        .orElse(null);
+        boolean isDue =
+                before == null
+                        || nowNanos - progressNanos >= IDLE_NANOS
+                        || !before.wholePins().containsAll(moments.wholePins())
+                        || (nowNanos - allowedNanos >= 0
+                                && before.writesDigest() != moments.writesDigest());
+        if (!isDue || status.manifest().number() == 0) {
+            return Optional.empty();
+        }
+        recorded = Optional.of(status);
+        progressNanos = nowNanos;
+        allowedNanos =
+                nowNanos
+                        + PROGRESS_NANOS
+                        - Math.clamp(nowNanos - allowedNanos, 0, PROGRESS_BURST * PROGRESS_NANOS);
+        return Optional.of(
+                new Seen(
+                        places.getFirst(),
+                        status.manifest().number(),
+                        Math.min(context.wallMillis(), status.manifest().publishedMillis()),
+                        retentionMillis));
+    }
+
+    private List<EarlierEpoch> checked() {
+        return claim.record().earlier().stream()
+                .map(earlier -> earlier.with(seen(earlier), damage(earlier)))
+                .toList();
+    }
+
+    /** An epoch that has only what this cluster's nodes have uploaded is its history to the end. */
+    private Seen seen(EarlierEpoch earlier) {
+        Seen known = earlier.seen();
+        Found found = history().checkOf(earlier).found().orElse(null);
+        if (found == null || found.manifest().number() < known.manifest()) {
+            return known;
+        }
+        long endMillis =
+                !isOwn(found.manifest())
+                        ? forkMillis(found)
+                        : TimeUnit.MICROSECONDS.toMillis(
+                                byLatest(found).stream()
+                                        .filter(window -> !hasEndedAhead(window, found))
+                                        .mapToLong(Window::latestMicros)
+                                        .findFirst()
+                                        .orElse(0));
+        return new Seen(
+                found.where().place(),
+                known.manifest(),
+                Math.max(known.untilMillis(), endMillis),
+                known.retentionMillis());
+    }
+
+    /**
+     * Returns the windows of an earlier epoch, the one that ends last first. They seldom change.
+     */
+    private List<Window> byLatest(Found found) {
+        Sorted known = sorted.get(found.where().epoch());
+        List<Window> windows =
+                known != null && known.found().equals(found)
+                        ? known.byLatest()
+                        : found.windows().values().stream()
+                                .sorted(Comparator.comparingLong(Window::latestMicros).reversed())
+                                .toList();
+        sorted.put(found.where().epoch(), new Sorted(found, windows));
+        return windows;
+    }
+
+    /**
+     * A table that was deleted while the clocks were ahead keeps that date after their correction.
+     */
+    private boolean hasEndedAhead(Window window, Found found) {
+        long publishedMicros = TimeUnit.MILLISECONDS.toMicros(found.manifest().publishedMillis());
+        return window.latestMicros() - publishedMicros > Dating.SHORT_JUMP_MICROS
+                && !window.table().equals(TableId.NONE)
+                && context.tables().find(window.table()).isEmpty();
+    }
+
+    /**
+     * Returns up to where the epoch was this cluster's when another tenure took it over, or zero.
+     */
+    private long forkMillis(Found found) {
+        List<ArchiveAssignment.Vouched> nodes = poll.vouched();
+        if (!nodes.stream()
+                .map(ArchiveAssignment.Vouched::node)
+                .toList()
+                .containsAll(poll.presentNodes())) {
+            return 0;
+        }
+        // The last tenure, since an earlier one may have had a clock that was ahead.
+        return found.ends().stream()
+                .filter(end -> end.isOf(nodes))
+                .mapToLong(end -> TimeUnit.MICROSECONDS.toMillis(end.latestMicros()))
+                .reduce((_, later) -> later)
+                .orElse(0);
+    }
+
+    private boolean isOwn(ArchiveStatus.Manifest manifest) {
+        Map<NodeId, List<ArchiveReport.Uploaded>> uploads = new TreeMap<>();
+        poll.vouched().forEach(node -> uploads.put(node.node(), node.runs()));
+        return uploads.keySet().containsAll(poll.presentNodes())
+                && uploads.entrySet().stream()
+                        .noneMatch(node -> manifest.isAheadOf(node.getKey(), node.getValue()))
+                && manifest.folded().stream()
+                        .anyMatch(node ->
+                                !node.runs().isEmpty()
+                                        && uploads.getOrDefault(node.node(), List.of()).stream()
+                                                .anyMatch(own ->
+                                                        own.run() == node.runs().getLast().run()));
+    }
+
+    private Damage damage(EarlierEpoch earlier) {
+        EpochHistory history = history();
+        EpochCheck check = history.checkOf(earlier);
+        Damage known = earlier.damage();
+        Optional<String> cause = history.absence(earlier);
+        if (cause.isEmpty() && !check.isComplete()) {
+            return known;
+        }
+        List<TableId> lost = lossesOf(earlier).stream().map(Loss::table).toList();
+        List<TableId> accepted =
+                history.wasMistake(earlier) ? List.of(TableId.NONE) : known.accepted();
+        // The first cause stays, since each error of a store may have another text.
+        return cause.or(() ->
+                        check.found()
+                                .flatMap(found -> found.losses().stream().findFirst())
+                                .map(Loss::cause))
+                .map(text ->
+                        new Damage(known.cause().isEmpty() ? text : known.cause(), lost, accepted))
+                .orElse(Damage.NONE);
+    }
+
+    private List<Loss> lossesOf(EarlierEpoch earlier) {
+        return losses.getOrDefault(earlier.epoch(), List.of()).stream()
+                .filter(loss -> !earlier.damage().isAccepted(loss.table()))
+                .toList();
+    }
+
+    Stream<Loss> losses() {
+        return claim.record().earlier().stream().flatMap(earlier -> lossesOf(earlier).stream());
+    }
+
+    void accept(TableId table, Runnable then) {
+        if (losses().noneMatch(loss -> loss.table().equals(table))) {
+            context.next(then);
+            return;
+        }
+        UnaryOperator<EarlierEpoch> accept =
+                earlier ->
+                        lossesOf(earlier).stream().anyMatch(loss -> loss.table().equals(table))
+                                ? earlier.with(earlier.seen(), earlier.damage().accept(table))
+                                : earlier;
+        claim.note(
+                before ->
+                        before.with(before.seen(), before.earlier().stream().map(accept).toList()),
+                then);
+    }
+
+    /** A deleted table has what its epochs have kept. */
+    long promisedMicros(TableId table) {
+        return context.tables()
+                .find(table)
+                .map(known ->
+                        EpochHistory.promisedMicros(
+                                known.table(), nowMillis(), context.wallMillis()))
+                .orElse(0L);
+    }
+
+    /** Returns whether an epoch may have this moment or later ones, and is not read yet. */
+    boolean isReading(long micros) {
+        EpochHistory history = history();
+        return context.host().oldArchives().isPresent()
+                && history.record().earlier().stream()
+                        .filter(earlier ->
+                                !earlier.hasExpired(nowMillis())
+                                        && TimeUnit.MICROSECONDS.toMillis(micros)
+                                                <= earlier.leftMillis()
+                                        && history.absence(earlier).isEmpty()
+                                        && !history.isGivenUp(earlier))
+                        .anyMatch(earlier ->
+                                history.usable(earlier).isEmpty()
+                                        || seen(earlier).untilMillis()
+                                                != earlier.seen().untilMillis());
+    }
+
+    /** Returns the checks that have backups, or of whose windows the loss is not known. */
+    Stream<EpochCheck> awaited() {
+        EpochHistory history = history();
+        return orders.stream()
+                .filter(order ->
+                        !order.pins().isEmpty()
+                                || history.record().earlier().stream()
+                                        .noneMatch(earlier ->
+                                                earlier.epoch() == order.id().epoch()
+                                                        && history.isGivenUp(earlier)))
+                .flatMap(order -> Stream.ofNullable(checks.get(order.id())));
+    }
+
+    boolean isComplete() {
+        return orderedVersion >= 0 && awaited().allMatch(EpochCheck::isComplete);
+    }
+
+    void end() {
+        context.host().oldArchives().ifPresent(port -> checks = port.check(List.of(), 0));
+    }
+}

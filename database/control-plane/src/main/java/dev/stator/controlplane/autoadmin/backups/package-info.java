@@ -1,0 +1,5 @@
+/** Creates, lists, deletes and restores backups, which are pinned moments of the archive. */
+@NullMarked
+package dev.stator.controlplane.autoadmin.backups;
+
+import org.jspecify.annotations.NullMarked;

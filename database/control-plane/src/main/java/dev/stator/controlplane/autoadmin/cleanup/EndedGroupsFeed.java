@@ -1,0 +1,41 @@
+package dev.stator.controlplane.autoadmin.cleanup;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.MetadataMessage.GroupsEnded;
+import dev.stator.protocol.partitions.GroupRanges;
+import java.util.concurrent.TimeUnit;
+
+/** Tells nodes which groups have ended, slice by slice, so that they can forget those groups. */
+public final class EndedGroupsFeed {
+    /** How long one slice is sent. Every shard of a node reports once in that time. */
+    private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final AdminContext context;
+    private GroupsEnded slice = new GroupsEnded(GroupRanges.NONE);
+    private long slicedAtNanos;
+
+    public EndedGroupsFeed(AdminContext context) {
+        this.context = context;
+        this.slicedAtNanos = context.nowNanos() - SLICE_NANOS;
+    }
+
+    /** Answers a shard that has reported its replicas. The records must be loaded. */
+    public void tell(Address shard) {
+        if (context.records().level() < FeatureLevel.GROUPS_END) {
+            return;
+        }
+        if (context.nowNanos() - slicedAtNanos >= SLICE_NANOS) {
+            slicedAtNanos = context.nowNanos();
+            slice = new GroupsEnded(context.tables().nextEnded());
+        }
+        if (!slice.groups().ranges().isEmpty()
+                && context.records().nodes().find(shard.node()).isPresent()) {
+            context.send(shard, slice);
+            if (shard.instance() == 0) {
+                context.send(Address.admin(shard.node()), slice);
+            }
+        }
+    }
+}

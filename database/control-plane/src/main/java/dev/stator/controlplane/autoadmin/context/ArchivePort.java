@@ -1,0 +1,51 @@
+package dev.stator.controlplane.autoadmin.context;
+
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.archive.ArchiveStatus;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The port from auto-admin to the spool and the archivist of its own node. Auto-admin's thread
+ * calls it, so no method may block: each hands a value to another thread, or returns the last one
+ * that such a thread has left.
+ */
+public interface ArchivePort {
+    /**
+     * Returns whether the setting {@code archive} is given, so that every table is archived.
+     * Otherwise only tables with point-in-time recovery are, and the system group's beside them.
+     */
+    boolean archivesAll();
+
+    /** Returns where the archive lies, for operators. */
+    String location();
+
+    /**
+     * Returns the archive's place by a name that holds under any later configuration, and then
+     * other places in which this node may have earlier epochs.
+     */
+    List<String> places();
+
+    /** Returns the identifier of the key that encrypts new objects; empty without one. */
+    String keyId();
+
+    /** Gives the node's spool its orders. */
+    void obey(ArchiveOrders orders);
+
+    /** Returns the present state of the node's spool. */
+    ArchiveReport report();
+
+    /** Returns a random number. It must differ between clusters that were copied from one. */
+    long newToken();
+
+    /** Starts the archivist or changes its assignment. It folds vouched objects without delay. */
+    void assign(ArchiveAssignment assignment);
+
+    /** Stops the archivist, because the tenure has ended. */
+    void dismiss();
+
+    /** Returns what the archivist has last told; empty before its first step. */
+    Optional<ArchiveStatus> status();
+}

@@ -1,0 +1,65 @@
+package dev.stator.controlplane.autoadmin.context;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.protocol.encoding.FeatureLevel;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Bounds the unfinished jobs of one kind. Each account has its own quota. All jobs share one item,
+ * so the cluster has a bound too. Its last part is kept for accounts with hardly a job, and
+ * operators have room beyond it.
+ */
+public enum JobQuota {
+    /** Restores and imports, with the default quota of DynamoDB. */
+    RESTORES(50, "restore operations can be performed simultaneously"),
+    EXPORTS(16, "exports can be in progress at once");
+
+    /** So many accounts can use their whole quota at once. */
+    private static final int WHOLE_QUOTAS = 4;
+
+    /** What an account may have while the cluster is crowded. */
+    private static final int CROWDED_MAX = 2;
+
+    private final int perAccount;
+    private final String words;
+
+    JobQuota(int perAccount, String words) {
+        this.perAccount = perAccount;
+        this.words = words;
+    }
+
+    public int perAccount() {
+        return perAccount;
+    }
+
+    /**
+     * Returns why one more job cannot begin.
+     *
+     * @param unfinished the account of each unfinished job
+     * @param asker the account whose key asks; empty for an operator
+     */
+    public Optional<ApiError> refusal(List<String> unfinished, Optional<String> asker, int level) {
+        int own =
+                level < FeatureLevel.JOB_BOUNDS
+                        ? unfinished.size()
+                        : asker.map(account -> Collections.frequency(unfinished, account))
+                                .orElse(0);
+        if (own >= perAccount) {
+            return exceeded(perAccount, "");
+        }
+        int clusterMax =
+                perAccount
+                        * (WHOLE_QUOTAS + (own < CROWDED_MAX ? 1 : 0) + (asker.isEmpty() ? 1 : 0));
+        return unfinished.size() < clusterMax
+                ? Optional.empty()
+                : exceeded(clusterMax, " in the whole cluster");
+    }
+
+    private Optional<ApiError> exceeded(int count, String where) {
+        return Optional.of(
+                new ApiError.LimitExceeded(
+                        "Subscriber limit exceeded: Only " + count + " " + words + where));
+    }
+}

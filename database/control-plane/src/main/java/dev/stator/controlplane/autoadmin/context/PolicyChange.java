@@ -1,0 +1,59 @@
+package dev.stator.controlplane.autoadmin.context;
+
+import dev.stator.controlplane.autoadmin.records.ResourcePolicy;
+import dev.stator.model.error.ApiException;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.encoding.FeatureLevel;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What PutResourcePolicy or DeleteResourcePolicy asks of the policy of a table or a stream. The
+ * present policy is null where the resource never had one.
+ *
+ * @param wanted empty to delete the policy
+ * @param expectedRevisionId of the policy that is to be changed, or NO_POLICY
+ */
+public record PolicyChange(Optional<String> wanted, Optional<String> expectedRevisionId) {
+    private static final String NO_POLICY = "NO_POLICY";
+
+    /**
+     * Compares the present revision with the expected one.
+     *
+     * @param resource as messages name it, such as "table orders"
+     * @throws ApiException if they differ
+     */
+    public void check(@Nullable ResourcePolicy present, String resource) {
+        Optional<String> revisionId = ResourcePolicy.presentRevisionId(present);
+        if (expectedRevisionId.isPresent()
+                && !expectedRevisionId.get().equals(revisionId.orElse(NO_POLICY))) {
+            throw new ApiException(
+                    AdminErrors.otherPolicy(resource, expectedRevisionId.get(), revisionId));
+        }
+    }
+
+    /** Returns the policy after the change; empty if the present one is already as requested. */
+    public Optional<ResourcePolicy> appliedTo(
+            @Nullable ResourcePolicy present, long nowMillis, int level) {
+        boolean isEvaluated = level >= FeatureLevel.POLICIES;
+        if (Objects.equals(present == null ? null : present.document(), wanted.orElse(null))
+                && !(isEvaluated && ResourcePolicy.isIgnored(present))) {
+            return Optional.empty();
+        }
+        long revision = Math.max(nowMillis, present == null ? 1 : present.revision() + 1);
+        return Optional.of(new ResourcePolicy(wanted.orElse(null), revision, isEvaluated));
+    }
+
+    /**
+     * Returns the answer, which has the revision of the policy that was put or deleted.
+     *
+     * @param changed the result of {@link #appliedTo}
+     */
+    public AdminResponse answer(
+            @Nullable ResourcePolicy present, Optional<ResourcePolicy> changed) {
+        ResourcePolicy told = wanted.isPresent() && changed.isPresent() ? changed.get() : present;
+        return new AdminResponse.Policy(
+                wanted, Optional.ofNullable(told).map(ResourcePolicy::revisionId));
+    }
+}

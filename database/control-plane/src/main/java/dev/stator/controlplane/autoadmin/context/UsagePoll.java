@@ -1,0 +1,76 @@
+package dev.stator.controlplane.autoadmin.context;
+
+import dev.stator.controlplane.autoadmin.reports.Headroom;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.MetadataMessage.AskUsage;
+import dev.stator.protocol.messages.MetadataMessage.UsageTold;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.replication.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the nodes that host replicas, every second, how full and how busy they are. An answer is
+ * dated by its question, and a stale one is ignored.
+ */
+public final class UsagePoll {
+    static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final AdminContext context;
+
+    /** The recent rounds of questions, by their call identifiers. */
+    private final NavigableMap<Long, Round> rounds = new TreeMap<>();
+
+    private record Round(long askedNanos, Map<NodeId, NodeUsage> answers) {}
+
+    UsagePoll(AdminContext context) {
+        this.context = context;
+    }
+
+    public void tick() {
+        rounds.values().removeIf(round -> ageNanos(round) >= FRESH_NANOS);
+        boolean isDue =
+                rounds.isEmpty() || ageNanos(rounds.lastEntry().getValue()) >= ASK_EVERY_NANOS;
+        if (isDue && isKnownToNodes()) {
+            long callId = context.newCallId();
+            rounds.put(callId, new Round(context.nowNanos(), new HashMap<>()));
+            for (ClusterNode node : context.records().nodes().nodes()) {
+                if (node.roles().hostReplicas()) {
+                    context.send(Address.admin(node.node()), new AskUsage(callId));
+                }
+            }
+        }
+    }
+
+    public void told(NodeId node, UsageTold answer) {
+        Round round = rounds.get(answer.callId());
+        if (round != null) {
+            round.answers().put(node, answer.usage());
+        }
+    }
+
+    /** Returns the headroom according to each node's latest answer. */
+    public Headroom headroom() {
+        Map<NodeId, NodeUsage> latest = new HashMap<>();
+        for (Round round : rounds.values()) {
+            if (ageNanos(round) < FRESH_NANOS) {
+                latest.putAll(round.answers());
+            }
+        }
+        return isKnownToNodes() ? new Headroom(latest, true) : Headroom.UNASKED;
+    }
+
+    private boolean isKnownToNodes() {
+        return context.records().level() >= FeatureLevel.PLACEMENT;
+    }
+
+    private long ageNanos(Round round) {
+        return context.nowNanos() - round.askedNanos();
+    }
+}

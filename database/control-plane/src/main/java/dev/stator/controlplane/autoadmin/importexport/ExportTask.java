@@ -1,0 +1,81 @@
+package dev.stator.controlplane.autoadmin.importexport;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.JobQuota;
+import dev.stator.controlplane.autoadmin.records.Commit;
+import dev.stator.controlplane.autoadmin.records.Counters;
+import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.TransferSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Begins an export (API reference, ExportTableToPointInTime). */
+final class ExportTask extends StartTask {
+
+    private final AdminRequest.StartTransfer request;
+    private final ExportTimes times;
+
+    ExportTask(
+            AdminContext context,
+            AdminRequest.StartTransfer request,
+            ExportTimes times,
+            Consumer<AdminResponse> reply) {
+        super(context, request, reply);
+        this.request = request;
+        this.times = times;
+    }
+
+    @Override
+    void decide() {
+        Optional<AdminResponse> repeated = repeated(context(), request);
+        if (repeated.isPresent()) {
+            endUnchanged(repeated.get());
+            return;
+        }
+        Counters counters = records().counters();
+        long atMillis =
+                ((TransferSpec.Export) request.spec()).atMillis().orElse(context().wallMillis());
+        Transfer asked = recordOf(counters.nextTable(), request.table(), atMillis);
+        Transfer export = times.meant(asked, request.table());
+        Optional<ApiError> refusal = refusal(asked, export);
+        if (refusal.isPresent()) {
+            fail(refusal.get());
+            return;
+        }
+        records()
+                .allocate(
+                        counters.after(1, 0),
+                        commit -> {
+                            if (commit == Commit.DONE) {
+                                write(export);
+                            } else {
+                                notCommitted(commit);
+                            }
+                        });
+    }
+
+    private Optional<ApiError> refusal(Transfer asked, Transfer export) {
+        TableRecord source = tables().find(export.table().id()).orElse(null);
+        if (source == null || source.status() == TableStatus.DELETING) {
+            return Optional.of(
+                    new ApiError.TableNotFound("Table not found: " + export.table().name()));
+        }
+        List<String> unfinished =
+                records().transfers().unfinished().stream()
+                        .filter(other -> other.spec().kind() == TransferSpec.Kind.EXPORT)
+                        .map(other -> other.table().accountId())
+                        .toList();
+        return times.refusal(asked, export, source.table())
+                .or(() ->
+                        JobQuota.EXPORTS.refusal(
+                                unfinished,
+                                Optional.of(export.table().accountId()),
+                                records().level()));
+    }
+}

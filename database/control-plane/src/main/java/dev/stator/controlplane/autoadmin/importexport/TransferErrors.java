@@ -1,0 +1,46 @@
+package dev.stator.controlplane.autoadmin.importexport;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.model.error.ApiError;
+import dev.stator.protocol.importexport.TransferFailure;
+import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.jobs.Job;
+import java.util.Optional;
+
+/** The errors of exports and imports. Clients match on the wording of the messages. */
+final class TransferErrors {
+    static final ApiError NO_BUCKETS =
+            new ApiError.Validation(
+                    "The cluster has no buckets: set the key 'bucketStore' (--bucket-store) in the configuration of its nodes");
+
+    private TransferErrors() {}
+
+    static Optional<String> lackOfBuckets(AdminContext context) {
+        return context.host().hasBuckets()
+                ? Optional.empty()
+                : Optional.of("this node's configuration lacks the key 'bucketStore'");
+    }
+
+    static ApiError conflict(TransferSpec.Kind kind) {
+        String reason = " conflict: Duplicate request detected with conflicting parameters";
+        return switch (kind) {
+            case EXPORT -> new ApiError.ExportConflict("Export" + reason);
+            case IMPORT -> new ApiError.ImportConflict("Import" + reason);
+        };
+    }
+
+    /** Returns the failure of a job that has failed, was cancelled, or has left items out. */
+    static TransferFailure failureOf(Job job) {
+        return switch (job.state()) {
+            case CANCELLED ->
+                    new TransferFailure(
+                            TransferFailure.CANCELLED, "An operator has cancelled job " + job.id());
+            case DONE ->
+                    new TransferFailure(
+                            TransferFailure.ITEM_VALIDATION,
+                            "Some of the items failed validation checks and were not imported. The first one: "
+                                    + job.progress().files().firstError());
+            case RUNNING, WAITING, FAILED -> TransferFailure.parse(job.detail());
+        };
+    }
+}

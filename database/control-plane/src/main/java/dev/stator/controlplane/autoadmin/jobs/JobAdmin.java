@@ -1,0 +1,326 @@
+package dev.stator.controlplane.autoadmin.jobs;
+
+import dev.stator.controlplane.autoadmin.archive.ArchiveAdmin;
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.records.Commit;
+import dev.stator.controlplane.autoadmin.records.JobList;
+import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.controlplane.autoadmin.records.TaskQueue;
+import dev.stator.model.admin.ForwardedCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.importexport.TransferFailure;
+import dev.stator.protocol.jobs.Job;
+import dev.stator.protocol.jobs.JobOrder;
+import dev.stator.protocol.jobs.JobWorker;
+import dev.stator.protocol.jobs.JobWorker.Report;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The jobs during one tenure. It assigns the running ones to this node's worker, and stores their
+ * progress and their ends in the {@link JobList}. The next tenure resumes each job at its last
+ * checkpoint.
+ *
+ * <p>A failure is stored before anything is undone, and the last checkpoint before the job's next
+ * phase begins.
+ */
+public final class JobAdmin {
+    /** How often the progress of jobs is stored. At most so much work is repeated after a crash. */
+    static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * The list is one item of at most 400 KB. Beyond this size, checkpoints that would grow it are
+     * left out.
+     */
+    private static final int CHECKPOINTS_BYTES_MAX = 256 << 10;
+
+    /** Beyond this size, new jobs wait. */
+    private static final int BEGINNINGS_BYTES_MAX = 320 << 10;
+
+    /** Beyond this size, the ends of jobs wait until earlier ones have left the list. */
+    private static final int ENDS_BYTES_MAX = 384 << 10;
+
+    private final AdminContext context;
+    private final JobWorker worker;
+    private final ArchiveAdmin archive;
+    private final List<JobKind> kinds;
+    private final Attempts attempts = new Attempts();
+    private final Map<Long, Report> reports = new TreeMap<>();
+    private List<JobOrder> assigned = List.of();
+    private long checkpointedNanos;
+    private boolean writing;
+
+    public JobAdmin(AdminContext context, ArchiveAdmin archive, List<JobKind> kinds) {
+        this.context = context;
+        this.worker = context.host().jobWorker();
+        this.archive = archive;
+        this.kinds = List.copyOf(kinds);
+        this.checkpointedNanos = context.nowNanos();
+    }
+
+    public void answer(ForwardedCall.AboutJobs call, Consumer<AdminResponse> reply) {
+        switch (call) {
+            case JobCall.ListJobs _ -> context.answerAsLeader(this::list, reply);
+            case JobCall.CancelJob(long id) ->
+                    context.submit(
+                            new CancelTask(
+                                    context, id, job -> kindOf(job).canBeCancelled(job), reply),
+                            reply);
+        }
+    }
+
+    private AdminResponse list() {
+        readReports();
+        List<Job> jobs = stored().with(changes(true), this::isNeeded).jobs();
+        return new AdminResponse.Jobs(jobs.stream().map(this::described).toList());
+    }
+
+    private Job described(Job job) {
+        if (job.hasEnded()) {
+            return job;
+        }
+        return kindOf(job)
+                .obstacle(job)
+                .or(() ->
+                        report(job)
+                                .filter(report -> report.state() == JobWorker.State.WAITING)
+                                .map(Report::reason))
+                .map(why -> job.in(Job.State.WAITING, why))
+                .orElseGet(() -> job.in(Job.State.RUNNING, kindOf(job).activity(job)));
+    }
+
+    public void changed(TableRecord record) {
+        kinds.forEach(kind -> kind.changed(record));
+    }
+
+    public void removed(TableId table) {
+        kinds.forEach(kind -> kind.removed(table));
+    }
+
+    /** Takes the steps that are due. It is called with every tick. */
+    public void advance() {
+        if (isQuiet() && assigned.isEmpty()) {
+            return;
+        }
+        kinds.forEach(JobKind::tick);
+        readReports();
+        List<JobOrder> orders = new ArrayList<>();
+        for (Job job : stored().jobs()) {
+            if (job.hasEnded()) {
+                kindOf(job).ended(job);
+            } else {
+                kindOf(job)
+                        .task(job)
+                        .ifPresent(task ->
+                                orders.add(
+                                        new JobOrder(
+                                                job.id(),
+                                                job.subject().accountId(),
+                                                task,
+                                                job.progress(),
+                                                true)));
+                report(job)
+                        .filter(report ->
+                                report.state() == JobWorker.State.DONE
+                                        && report.progress().equals(job.progress()))
+                        .ifPresent(_ -> kindOf(job).taskDone(job));
+            }
+        }
+        assign(
+                context.records().level() < FeatureLevel.JOB_BOUNDS
+                        ? orders
+                        : attempts.admit(orders, reports, stored(), writing));
+        if (!writing && differs(next(fitting(changes(isCheckpointDue()))))) {
+            writing = true;
+            context.tasks().submit(new WriteTask());
+        }
+    }
+
+    private void readReports() {
+        reports.clear();
+        worker.reports().forEach(report -> reports.put(report.id(), report));
+    }
+
+    private JobList next(List<Job> changes) {
+        JobList list = stored().with(changes, this::isNeeded);
+        return list.withAttempts(attempts.counts(list));
+    }
+
+    private boolean differs(JobList next) {
+        return !next.jobs().equals(stored().jobs()) || !next.attempts().equals(stored().attempts());
+    }
+
+    /** Returns whether the table or the transfer of an ended job has yet to follow it. */
+    private boolean isNeeded(Job job) {
+        return !kindOf(job).isDone(job)
+                || (job.subject() instanceof Job.Transferring
+                        && (!context.records().transfers().isLoaded()
+                                || context.records()
+                                        .transfers()
+                                        .find(job.id())
+                                        .filter(transfer -> !transfer.hasEnded())
+                                        .isPresent()));
+    }
+
+    /**
+     * Returns the changes for which the list has room. Only hundreds of long names and keys fill
+     * it.
+     */
+    private List<Job> fitting(List<Job> changes) {
+        List<Job> fitting = new ArrayList<>();
+        int bytes =
+                changes.isEmpty() ? 0 : stored().jobs().stream().mapToInt(JobAdmin::sizeOf).sum();
+        for (Job job : changes) {
+            Optional<Job> before = stored().find(job.id());
+            int growth = sizeOf(job) - before.map(JobAdmin::sizeOf).orElse(0);
+            boolean ends =
+                    job.hasEnded()
+                            || report(job)
+                                    .filter(report -> report.state() == JobWorker.State.DONE)
+                                    .isPresent();
+            int bytesMax =
+                    ends
+                            ? ENDS_BYTES_MAX
+                            : before.isEmpty() ? BEGINNINGS_BYTES_MAX : CHECKPOINTS_BYTES_MAX;
+            if (growth <= 0 || bytes + growth <= bytesMax) {
+                fitting.add(job);
+                bytes += growth;
+            }
+        }
+        return fitting;
+    }
+
+    private static int sizeOf(Job job) {
+        return JobList.encoded(job).size();
+    }
+
+    private void assign(List<JobOrder> orders) {
+        if (!orders.equals(assigned)) {
+            assigned = List.copyOf(orders);
+            worker.assign(assigned);
+        }
+    }
+
+    private boolean isCheckpointDue() {
+        return context.nowNanos() - checkpointedNanos >= CHECKPOINT_NANOS;
+    }
+
+    /** Returns the jobs that differ from what is stored. */
+    private List<Job> changes(boolean withProgress) {
+        List<Job> changes = new ArrayList<>();
+        kinds.stream()
+                .flatMap(kind -> kind.wanted().stream())
+                .filter(job -> stored().find(job.id()).isEmpty())
+                .forEach(changes::add);
+        for (Job job : stored().jobs()) {
+            Job present = job.hasEnded() ? job : present(job, withProgress);
+            if (!present.equals(job)) {
+                changes.add(present);
+            }
+        }
+        return changes;
+    }
+
+    private Job present(Job job, boolean withProgress) {
+        if (kindOf(job).isDone(job)) {
+            return job.ended(Job.State.DONE, "", context.wallMillis());
+        }
+        if (attempts.areUsedUp(job.id(), stored())) {
+            return job.ended(Job.State.FAILED, Attempts.FAILURE, context.wallMillis());
+        }
+        Optional<String> failure = kindOf(job).failure(job);
+        if (failure.isPresent()) {
+            return job.ended(Job.State.FAILED, failure.get(), context.wallMillis());
+        }
+        return report(job)
+                .map(report ->
+                        switch (report.state()) {
+                            case RUNNING, WAITING -> withProgress ? job.at(report.progress()) : job;
+                            case DONE -> job.at(report.progress());
+                            case FAILED ->
+                                    job.at(report.progress())
+                                            .ended(
+                                                    Job.State.FAILED,
+                                                    report.reason(),
+                                                    context.wallMillis());
+                        })
+                .orElse(job);
+    }
+
+    /** Any account can make its bucket fail, which must not have the whole archive read. */
+    private static boolean mayHaveMetDamage(Job job) {
+        return job.state() == Job.State.FAILED
+                && TransferFailure.parse(job.detail()).code().equals(TransferFailure.INTERNAL);
+    }
+
+    /** Returns the worker's report of a job for which it still has something to do. */
+    private Optional<Report> report(Job job) {
+        return kindOf(job).task(job).flatMap(_ -> Optional.ofNullable(reports.get(job.id())));
+    }
+
+    private JobKind kindOf(Job job) {
+        return kinds.stream().filter(kind -> kind.owns(job.subject())).findFirst().orElseThrow();
+    }
+
+    private JobList stored() {
+        return context.records().jobs();
+    }
+
+    /** Returns whether no job is unfinished. */
+    public boolean isQuiet() {
+        return kinds.stream().allMatch(JobKind::isEmpty)
+                && stored().jobs().stream().allMatch(Job::hasEnded);
+    }
+
+    /** Takes all jobs from the worker, because the tenure ends. */
+    public void end() {
+        assign(List.of());
+    }
+
+    private final class WriteTask implements TaskQueue.Task {
+        @Override
+        public void start() {
+            JobList before = stored();
+            readReports();
+            List<Job> changes = fitting(changes(true));
+            JobList after = next(changes);
+            if (!differs(after)) {
+                end();
+                return;
+            }
+            context.records()
+                    .replace(
+                            before,
+                            after,
+                            commit -> {
+                                if (commit != Commit.DONE) {
+                                    context.reload(commit, this::start);
+                                    return;
+                                }
+                                changes.stream()
+                                        .filter(job ->
+                                                job.hasEnded() || before.find(job.id()).isEmpty())
+                                        .forEach(job -> context.journal().note(JobEvents.of(job)));
+                                if (changes.stream().anyMatch(JobAdmin::mayHaveMetDamage)) {
+                                    archive.checkObjects();
+                                }
+                                context.next(JobAdmin.this::advance);
+                                end();
+                            });
+        }
+
+        private void end() {
+            checkpointedNanos = context.nowNanos();
+            writing = false;
+            context.tasks().finished();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.stator.controlplane.autoadmin.nodes;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.AdminHost;
+import dev.stator.controlplane.autoadmin.records.ClusterRecords;
+import dev.stator.controlplane.autoadmin.records.Commit;
+import dev.stator.controlplane.autoadmin.records.TableRecords.Trait;
+import dev.stator.controlplane.autoadmin.records.TaskQueue;
+import java.util.stream.Stream;
+
+/**
+ * Raises the cluster's feature level if every node offers a higher one, and tells the host which
+ * level is in force.
+ */
+final class LevelTask implements TaskQueue.Task {
+    private final AdminContext context;
+    private final ClusterRecords records;
+    private final AdminHost host;
+    private final Runnable whenEnded;
+
+    LevelTask(AdminContext context, Runnable whenEnded) {
+        this.whenEnded = whenEnded;
+        this.context = context;
+        this.records = context.records();
+        this.host = context.host();
+    }
+
+    @Override
+    public void start() {
+        int offered = host.offeredLevel();
+        if (offered > records.level()) {
+            records.raise(
+                    records.clusterLevel().raisedTo(offered, afterAllShardsMillis()),
+                    this::written);
+        } else {
+            end();
+        }
+    }
+
+    /**
+     * Returns the current time, or a later one if a faster clock has dated a stream shard ahead.
+     */
+    private long afterAllShardsMillis() {
+        return Stream.concat(
+                        context.tables().with(Trait.STREAMS).values().stream(),
+                        context.tables().dropped().stream())
+                .flatMap(record -> record.streams().stream())
+                .mapToLong(stream -> stream.lastOpenedAtMillis() + 1)
+                .reduce(context.wallMillis(), Math::max);
+    }
+
+    private void written(Commit commit) {
+        if (commit == Commit.CONFLICT) {
+            context.reload(commit, this::start);
+        } else {
+            end();
+        }
+    }
+
+    private void end() {
+        host.levelInForce(records.level());
+        whenEnded.run();
+        context.tasks().finished();
+    }
+}

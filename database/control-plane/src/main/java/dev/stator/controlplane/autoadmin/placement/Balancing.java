@@ -1,0 +1,205 @@
+package dev.stator.controlplane.autoadmin.placement;
+
+import dev.stator.controlplane.autoadmin.reports.Headroom;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses replicas to move between healthy nodes of one zone: first off a full disk, otherwise from
+ * a node with many replicas to a node with few.
+ *
+ * <p>No move undoes another. A move for balance makes the counts more even, and never leaves the
+ * target nearly full and fuller than the source. A move for space goes only to a node with room,
+ * and its source receives no replica for a while. A busy node delays moves but causes none.
+ */
+final class Balancing {
+    /** The pause between two moves off one full disk. A store frees space only when it compacts. */
+    static final long SHED_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** After a move for space, the source receives no replica for balance for this long. */
+    static final long REST_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /**
+     * How many pairs of nodes one plan examines. Each pair costs a pass over the groups of its
+     * source.
+     */
+    private static final int PAIRS_MAX = 8;
+
+    private final Map<NodeId, Long> shedAtNanos = new HashMap<>();
+
+    /**
+     * A group as its leader has reported it.
+     *
+     * @param sizeBytes the size of its items when they were last counted
+     */
+    record Group(GroupId id, List<Member> members, long sizeBytes) {
+        /**
+         * Returns whether the source is a member, the target is not, and all members store items.
+         */
+        boolean mayMove(NodeId from, NodeId to) {
+            return members.stream().anyMatch(member -> member.node().equals(from))
+                    && members.stream()
+                            .allMatch(member ->
+                                    member.role() == Member.Role.STORAGE
+                                            && !member.node().equals(to));
+        }
+    }
+
+    /** The move of one replica to another node. */
+    record Move(Group group, NodeId from, NodeId to, boolean isForSpace) {
+        List<Member> members() {
+            return group.members().stream()
+                    .map(member ->
+                            member.node().equals(from) ? new Member(to, member.role()) : member)
+                    .toList();
+        }
+    }
+
+    /**
+     * The state of the cluster on which one plan is based.
+     *
+     * @param groupsOn returns the groups of a node, in the order in which they should move
+     */
+    record View(
+            Succession.Nodes nodes,
+            Headroom headroom,
+            Load load,
+            Function<NodeId, Stream<Group>> groupsOn) {}
+
+    /** Returns the next moves, which may run together. It counts them into the view's load. */
+    List<Move> plan(View view, long nowNanos) {
+        shedAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= REST_NANOS);
+        List<ClusterNode> settled = settled(view);
+        Optional<Move> shed = shed(view, settled, nowNanos);
+        shed.ifPresent(move -> shedAtNanos.put(move.from(), nowNanos));
+        return shed.map(List::of).orElseGet(() -> evened(view, settled));
+    }
+
+    /**
+     * Returns the nodes that may give and receive replicas, those with the fewest first. It leaves
+     * out every zone in which a node with replicas is away, because the counts there change again
+     * when that node returns or is replaced.
+     */
+    private static List<ClusterNode> settled(View view) {
+        List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, view.nodes().all());
+        List<String> unsettled =
+                storing.stream()
+                        .filter(node ->
+                                view.nodes().isAway(node.node()) && view.load().of(node.node()) > 0)
+                        .map(ClusterNode::zone)
+                        .toList();
+        return storing.stream()
+                .filter(node -> !unsettled.contains(node.zone()))
+                .filter(node ->
+                        view.nodes().mayTake(node.node()) && view.headroom().isKnown(node.node()))
+                .sorted(view.load().fewestFirst(storing))
+                .toList();
+    }
+
+    private Optional<Move> shed(View view, List<ClusterNode> settled, long nowNanos) {
+        return pairs(settled, from -> view.headroom().isFull(from.node()))
+                .filter(pair -> view.headroom().hasRoom(pair.to(), 0))
+                .filter(pair ->
+                        !shedAtNanos.containsKey(pair.from())
+                                || nowNanos - shedAtNanos.get(pair.from()) >= SHED_EVERY_NANOS)
+                .filter(pair -> view.load().of(pair.from()) > 0)
+                .sorted(Comparator.comparing(pair -> view.headroom().strain(pair.to())))
+                .limit(PAIRS_MAX)
+                .flatMap(pair -> largest(view, pair).stream())
+                .findFirst();
+    }
+
+    private static Optional<Move> largest(View view, Pair pair) {
+        return view.groupsOn()
+                .apply(pair.from())
+                .filter(group ->
+                        group.mayMove(pair.from(), pair.to())
+                                && view.headroom().hasRoom(pair.to(), group.sizeBytes()))
+                .max(Comparator.comparingLong(Group::sizeBytes))
+                .map(group -> new Move(group, pair.from(), pair.to(), true));
+    }
+
+    private List<Move> evened(View view, List<ClusterNode> settled) {
+        Map<String, Integer> fewest = new HashMap<>();
+        settled.forEach(node -> fewest.putIfAbsent(node.zone(), view.load().of(node.node())));
+        List<Pair> widest =
+                pairs(
+                                settled,
+                                from ->
+                                        view.load().of(from.node())
+                                                > fewest.getOrDefault(from.zone(), 0) + 1)
+                        .filter(pair ->
+                                pair.isUneven(view.load()) && !shedAtNanos.containsKey(pair.to()))
+                        .filter(pair -> view.headroom().mayRelieve(pair.to(), pair.from(), 0))
+                        .sorted(Comparator.comparingInt(pair -> -pair.gap(view.load())))
+                        .limit(PAIRS_MAX)
+                        .toList();
+        for (Pair pair : widest) {
+            List<Move> moves = evened(view, pair);
+            if (!moves.isEmpty()) {
+                return moves;
+            }
+        }
+        return List.of();
+    }
+
+    private static List<Move> evened(View view, Pair pair) {
+        List<Move> moves = new ArrayList<>();
+        long bytes = 0;
+        Iterator<Group> groups = view.groupsOn().apply(pair.from()).iterator();
+        while (moves.size() < Relocation.MOVES_MAX
+                && pair.isUneven(view.load())
+                && groups.hasNext()) {
+            Group group = groups.next();
+            if (group.mayMove(pair.from(), pair.to())
+                    && view.headroom()
+                            .mayRelieve(pair.to(), pair.from(), bytes + group.sizeBytes())) {
+                moves.add(new Move(group, pair.from(), pair.to(), false));
+                view.load().move(pair.from(), pair.to());
+                bytes += group.sizeBytes();
+            }
+        }
+        return moves;
+    }
+
+    /** Two nodes of one zone. */
+    private record Pair(NodeId from, NodeId to) {
+        int gap(Load load) {
+            return load.of(from) - load.of(to);
+        }
+
+        /** Returns whether moving one replica would make the two counts more even. */
+        boolean isUneven(Load load) {
+            return gap(load) > 1;
+        }
+    }
+
+    /** Returns all pairs within a zone, in the order of their targets. */
+    private static Stream<Pair> pairs(List<ClusterNode> nodes, Predicate<ClusterNode> isSource) {
+        Map<String, List<ClusterNode>> sources =
+                nodes.reversed().stream()
+                        .filter(isSource)
+                        .collect(Collectors.groupingBy(ClusterNode::zone));
+        return nodes.stream()
+                .flatMap(to ->
+                        sources.getOrDefault(to.zone(), List.of()).stream()
+                                .filter(from -> !from.equals(to))
+                                .map(from -> new Pair(from.node(), to.node())));
+    }
+}

@@ -1,0 +1,381 @@
+package dev.stator.controlplane.autoadmin.records;
+
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.jobs.Job;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.throttling.ThrottlingSetting;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The cluster's metadata as the system group holds it: tables, nodes, feature level, events and the
+ * counters of identifiers. An auto-admin reads it when its tenure begins. Only the current task of
+ * the {@link TaskQueue} writes or reloads it.
+ */
+public final class ClusterRecords {
+    /** The largest number of nodes in a cluster. */
+    public static final int NODES_MAX = 300;
+
+    /** How long the system group may take to serve a read that confirms the leadership. */
+    private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Each write of the counters reserves so many identifiers beyond those that are needed. */
+    private static final int TABLES_AHEAD = 50;
+
+    private static final int GROUPS_AHEAD = 200;
+
+    /** The first load lets other events run after so many groups, since MemDS shares the thread. */
+    private static final int GROUPS_PER_STEP = 2_048;
+
+    private final SystemPartition partition;
+    private final Agenda agenda;
+    private final EndedGroups ended = new EndedGroups();
+    private final TaskQueue tasks;
+    private final TableRecords tables;
+    private final SystemRecord<ClusterLevel> level;
+    private final SystemRecord<NodeList> nodes;
+    private final SystemRecord<ThrottlingSetting> throttling;
+    private final SystemRecord<EventList> events;
+    private final SystemRecord<EpochRecord> epoch;
+    private final SystemRecord<ProtectedTables> protectedTables;
+    private final SystemRecord<JobList> jobs;
+    private final TransferRecords transfers;
+    private final BackupRecords backups;
+
+    /** The stored counters, which are ahead of {@link #counters} by the reserved identifiers. */
+    private final SystemRecord<Counters> reserved;
+
+    private Counters counters = Counters.FIRST;
+    private boolean loaded;
+
+    /**
+     * @param writerName identifies this auto-admin and its term
+     * @param founders the nodes that formed the cluster
+     */
+    public ClusterRecords(
+            String writerName,
+            SystemPartition partition,
+            Agenda agenda,
+            List<ClusterNode> founders) {
+        this.partition = partition;
+        this.agenda = agenda;
+        ConditionalWriter writer = new ConditionalWriter(writerName, partition, agenda);
+        tasks = new TaskQueue(agenda, () -> ended.settled(counters.nextGroup()));
+        tables =
+                new TableRecords(
+                        writer,
+                        new PartWriter(partition, agenda),
+                        ended,
+                        this::level,
+                        this::counters);
+        level = new SystemRecord<>(SystemItems.LEVEL_FORMAT, partition, writer);
+        nodes = new SystemRecord<>(SystemItems.nodesFormat(founders), partition, writer);
+        throttling = new SystemRecord<>(ThrottlingItem.FORMAT, partition, writer);
+        events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
+        epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
+        protectedTables = new SystemRecord<>(ProtectedTables.FORMAT, partition, writer);
+        jobs = new SystemRecord<>(JobList.format(this::level), partition, writer);
+        transfers = new TransferRecords(partition, writer, this::level);
+        backups = new BackupRecords(partition, writer, this::level);
+        reserved = new SystemRecord<>(SystemItems.COUNTERS_FORMAT, partition, writer);
+    }
+
+    public TaskQueue tasks() {
+        return tasks;
+    }
+
+    public TableRecords tables() {
+        return tables;
+    }
+
+    /** Returns the feature level that is in force. */
+    public int level() {
+        return level.value().number();
+    }
+
+    public ClusterLevel clusterLevel() {
+        return level.value();
+    }
+
+    public NodeList nodes() {
+        return nodes.value();
+    }
+
+    public ThrottlingSetting throttling() {
+        return throttling.value();
+    }
+
+    public EventList events() {
+        return events.value();
+    }
+
+    /** Returns the archive's epoch as {@link #loadEpoch} has read it, or a write has left it. */
+    public EpochRecord epoch() {
+        return epoch.value();
+    }
+
+    /** Returns them as {@link #loadEpoch} has read them, or a write has left them. */
+    public ProtectedTables protectedTables() {
+        return protectedTables.value();
+    }
+
+    public TransferRecords transfers() {
+        return transfers;
+    }
+
+    public BackupRecords backups() {
+        return backups;
+    }
+
+    public JobList jobs() {
+        return jobs.value();
+    }
+
+    /** Returns the next identifiers to allocate. */
+    public Counters counters() {
+        return counters;
+    }
+
+    // ---- Leadership
+
+    /**
+     * Returns whether this auto-admin seems to have lost the leadership. Meanwhile clients are sent
+     * to another one, and a refused write is not retried.
+     */
+    public boolean isInDoubt() {
+        return partition.isInDoubt();
+    }
+
+    public void doubt(boolean doubts) {
+        partition.doubt(doubts);
+        if (doubts) {
+            tasks.turnAway();
+        }
+    }
+
+    /**
+     * Confirms by a read that this auto-admin leads, and so that its records are current: the
+     * system group serves consistent reads on its leader only.
+     *
+     * @param inVain runs if no read is served within {@link #CONFIRM_NANOS}
+     */
+    public void confirm(Runnable then, Runnable inVain) {
+        confirm(agenda.nowNanos() + CONFIRM_NANOS, then, inVain);
+    }
+
+    private void confirm(long deadlineNanos, Runnable then, Runnable inVain) {
+        Runnable proved = ended.beginProof();
+        partition.call(
+                new PartitionRequest.Get(SystemItems.COUNTERS_KEY, true, Optional.empty()),
+                response -> {
+                    if (response instanceof PartitionResponse.Served) {
+                        proved.run();
+                        then.run();
+                    } else if (agenda.nowNanos() - deadlineNanos >= 0) {
+                        inVain.run();
+                    } else {
+                        agenda.after(
+                                SystemPartition.RETRY_NANOS,
+                                () -> confirm(deadlineNanos, then, inVain));
+                    }
+                });
+    }
+
+    // ---- Reading
+
+    /** Returns whether all records were read at least once. */
+    public boolean isLoaded() {
+        return loaded;
+    }
+
+    /**
+     * Reads all records.
+     *
+     * @param stored runs when they can be found here
+     * @param each then gets every table
+     */
+    public void load(Runnable stored, Consumer<TableRecord> each, Runnable then) {
+        Runnable tell =
+                () -> {
+                    stored.run();
+                    inSteps(
+                            List.copyOf(tables.all()).iterator(),
+                            each,
+                            () -> {
+                                loaded = true;
+                                then.run();
+                            });
+                };
+        new StoredTables()
+                .read(
+                        partition,
+                        read ->
+                                loadOthers(() ->
+                                        inSteps(
+                                                tables.become(read).iterator(),
+                                                tables::remember,
+                                                tell)));
+    }
+
+    private void loadOthers(Runnable then) {
+        Counters reservedBefore = reserved.value();
+        loadAtOnce(
+                List.of(level, nodes, throttling, events, jobs, reserved),
+                () -> {
+                    // The reserved identifiers stay usable unless another write has moved the
+                    // counters.
+                    if (!reserved.value().equals(reservedBefore)) {
+                        counters = reserved.value();
+                    }
+                    loadTransfers(then);
+                });
+    }
+
+    /** Records that are in use are replaced in one step, so that no feature sees a part of them. */
+    private void inSteps(Iterator<TableRecord> rest, Consumer<TableRecord> each, Runnable then) {
+        int groups = 0;
+        while (rest.hasNext() && (loaded || groups < GROUPS_PER_STEP)) {
+            TableRecord record = rest.next();
+            groups += record.table().partitionCount();
+            each.accept(record);
+        }
+        if (rest.hasNext()) { // The answer queues behind the events that have come meanwhile.
+            partition.get(SystemItems.COUNTERS_KEY, _ -> inSteps(rest, each, then));
+        } else {
+            then.run();
+        }
+    }
+
+    /**
+     * Makes the loaded records current without reading them. A read that is served shows that no
+     * other auto-admin has written since the load. This one knows the outcome of its own writes,
+     * except for creations that it has given up.
+     *
+     * @param then gets the tables whose creation has taken effect after all
+     */
+    public void refresh(Consumer<List<TableRecord>> then) {
+        partition.get(
+                SystemItems.COUNTERS_KEY,
+                _ -> findCreated(ended.doubted().iterator(), new ArrayList<>(), then));
+    }
+
+    private void findCreated(
+            Iterator<TableRecord> rest, List<TableRecord> found, Consumer<List<TableRecord>> then) {
+        if (!rest.hasNext()) {
+            found.forEach(tables::remember);
+            then.accept(found);
+            return;
+        }
+        TableRecord doubted = rest.next();
+        partition.get(
+                TableRecords.keyOf(doubted),
+                item -> {
+                    item.map(SystemItems::decodeTable)
+                            .filter(stored -> stored.id().equals(doubted.id()))
+                            .ifPresent(_ -> found.add(doubted));
+                    findCreated(rest, found, then);
+                });
+    }
+
+    /** The archivist must never be told pins without those of running exports. */
+    private void loadTransfers(Runnable then) {
+        if (jobs().jobs().stream().anyMatch(job -> job.subject() instanceof Job.Transferring)) {
+            transfers.load(then);
+        } else {
+            then.run();
+        }
+    }
+
+    /**
+     * Reads the archive's epoch, which only a node with an archive needs. It reads the backups
+     * first, since the archivist must never be told pins without theirs.
+     */
+    public void loadEpoch(Runnable then) {
+        backups.load(() -> loadAtOnce(List.of(epoch, protectedTables), then));
+    }
+
+    /** Reads in parallel, because a new tenure serves nothing until all records are read. */
+    private static void loadAtOnce(List<SystemRecord<?>> records, Runnable then) {
+        int[] left = {records.size()};
+        for (SystemRecord<?> record : records) {
+            record.load(() -> {
+                left[0]--;
+                if (left[0] == 0) {
+                    then.run();
+                }
+            });
+        }
+    }
+
+    // ---- Writing
+
+    /**
+     * Allocates the identifiers below the given counters. One write reserves many, because tables
+     * are often created in a row. Those that are left when the tenure ends are never used.
+     */
+    public void allocate(Counters changed, Consumer<Commit> then) {
+        Invariants.check(
+                counters.areWithin(changed), "identifiers are allocated twice", counters, changed);
+        Counters before = reserved.value();
+        if (changed.areWithin(before)) {
+            counters = changed;
+            agenda.next(() -> then.accept(Commit.DONE));
+            return;
+        }
+        Counters ahead =
+                new Counters(
+                        changed.nextTable() + TABLES_AHEAD,
+                        changed.nextGroup() + GROUPS_AHEAD,
+                        before.version() + 1);
+        reserved.replace(
+                before,
+                ahead,
+                commit -> {
+                    if (commit == Commit.DONE) {
+                        counters = changed;
+                    }
+                    then.accept(commit);
+                });
+    }
+
+    public void replace(NodeList before, NodeList after, Consumer<Commit> then) {
+        nodes.replace(before, after, then);
+    }
+
+    public void replace(ThrottlingSetting before, ThrottlingSetting after, Consumer<Commit> then) {
+        throttling.replace(before, after, then);
+    }
+
+    public void replace(EventList before, EventList after, Consumer<Commit> then) {
+        events.replace(before, after, then);
+    }
+
+    public void replace(EpochRecord before, EpochRecord after, Consumer<Commit> then) {
+        epoch.replace(before, after, then);
+    }
+
+    public void replace(ProtectedTables before, ProtectedTables after, Consumer<Commit> then) {
+        protectedTables.replace(before, after, then);
+    }
+
+    public void replace(JobList before, JobList after, Consumer<Commit> then) {
+        jobs.replace(before, after, then);
+    }
+
+    public void raise(ClusterLevel higher, Consumer<Commit> then) {
+        Invariants.check(
+                higher.number() > level(),
+                "the feature level does not rise",
+                level(),
+                higher.number());
+        level.replace(level.value(), higher, then);
+    }
+}

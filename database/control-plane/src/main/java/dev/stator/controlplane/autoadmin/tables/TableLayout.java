@@ -1,0 +1,93 @@
+package dev.stator.controlplane.autoadmin.tables;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.placement.Placement;
+import dev.stator.controlplane.autoadmin.records.Counters;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.InitialPartitions;
+import dev.stator.model.table.MemberDescriptor;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSettings;
+import dev.stator.protocol.partitions.Members;
+import dev.stator.replication.Member;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Assigns identifiers, partitions and members to a new table and to new global secondary indexes.
+ * An index gets as many partitions as a table of its throughput.
+ */
+final class TableLayout {
+    private final Placement placement;
+    private final Counters first;
+    private final int shards;
+    private int tables;
+    private int groups;
+
+    TableLayout(AdminContext context) {
+        this.placement =
+                Placement.among(
+                        context.records().nodes().nodes(),
+                        context.failures()::isAway,
+                        context.usage().headroom());
+        this.first = context.records().counters();
+        this.shards = context.host().shardsOfEachTable();
+    }
+
+    /** Returns the counters after the identifiers that this layout has used. */
+    Counters left() {
+        return first.after(tables, groups);
+    }
+
+    TableId newTableId() {
+        return new TableId(first.nextTable() + tables++);
+    }
+
+    List<PartitionDescriptor> partitions(TableSettings.Billing billing) {
+        List<PartitionDescriptor> partitions = new ArrayList<>();
+        for (KeyRange range : InitialPartitions.ranges(billing, shards)) {
+            long group = first.nextGroup() + groups++;
+            List<MemberDescriptor> members = new ArrayList<>();
+            for (Member member : placement.members(group)) {
+                members.add(Members.describe(member));
+            }
+            partitions.add(new PartitionDescriptor(group, range, group, members));
+        }
+        return partitions;
+    }
+
+    /** Returns the table with partitions for every index that has none. */
+    TableDescriptor withIndexes(TableDescriptor table) {
+        List<SecondaryIndex.Global> placed = new ArrayList<>();
+        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+            placed.add(
+                    index.placement().equals(SecondaryIndex.Placement.NONE)
+                            ? index.withPlacement(place(table, index))
+                            : index);
+        }
+        return table.withSchema(table.schema().withGlobalIndexes(placed));
+    }
+
+    private SecondaryIndex.Placement place(TableDescriptor table, SecondaryIndex.Global index) {
+        TableSettings.Billing billing = table.settings().billing();
+        return new SecondaryIndex.Placement(
+                newTableId(),
+                partitions(
+                        new TableSettings.Billing(
+                                billing.mode(),
+                                index.throughput(),
+                                billing.onDemandSinceMillis())));
+    }
+
+    static boolean areMissing(TableDescriptor table) {
+        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+            if (index.placement().equals(SecondaryIndex.Placement.NONE)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.stator.controlplane.autoadmin.tables;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.ClientTask;
+import dev.stator.controlplane.autoadmin.records.Commit;
+import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.admission.QuotaRules;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A client's change of a table whose answer waits until the table's works have completed it. */
+abstract class TableTask extends ClientTask {
+    private final TableWorks works;
+
+    TableTask(AdminContext context, TableWorks works, Consumer<AdminResponse> reply) {
+        super(context, reply);
+        this.works = works;
+    }
+
+    /** Returns whether the quota allows one more table to be created, updated or deleted. */
+    final boolean mayChangeOneMore() {
+        return works.mayChangeOneMore();
+    }
+
+    /** Returns why the account's quotas forbid the table as it is wanted. */
+    final Optional<ApiError> aboveQuota(TableDescriptor wanted) {
+        return QuotaRules.refusal(
+                context().throttling(),
+                wanted,
+                tables().tablesOf(wanted.accountId()).stream().map(TableRecord::table));
+    }
+
+    /** Goes on with the table after its new indexes have got partitions. */
+    final void placeIndexes(TableDescriptor wanted, Consumer<TableDescriptor> then) {
+        if (!TableLayout.areMissing(wanted)) {
+            then.accept(wanted);
+            return;
+        }
+        TableLayout places = new TableLayout(context());
+        TableDescriptor placed = places.withIndexes(wanted);
+        records()
+                .allocate(
+                        places.left(),
+                        commit -> {
+                            if (commit == Commit.DONE) {
+                                then.accept(placed);
+                            } else {
+                                notCommitted(commit);
+                            }
+                        });
+    }
+
+    /**
+     * Returns true for a change that routers must know, although no work follows from the record.
+     */
+    boolean needsAnnouncement() {
+        return false;
+    }
+
+    /** Returns false for a change that is in effect as soon as it is committed. */
+    boolean takesEffectLater() {
+        return true;
+    }
+
+    @Override
+    protected final void answerWhenInEffect(TableId table, Runnable answer) {
+        if (needsAnnouncement()) {
+            works.announce(table);
+        }
+        if (needsAnnouncement() || takesEffectLater()) {
+            works.answerWhenDone(table, arrivedNanos(), answer);
+        } else {
+            answer.run();
+        }
+    }
+}

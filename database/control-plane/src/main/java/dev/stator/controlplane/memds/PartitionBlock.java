@@ -1,0 +1,145 @@
+package dev.stator.controlplane.memds;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Neighbouring partitions of one table or index, packed into a few arrays: a leaf of the tree.
+ * Immutable.
+ */
+final class PartitionBlock {
+    /** The table or index. It is in the key of the block too, but that lies elsewhere in memory. */
+    private final long owner;
+
+    /** The first eight bytes of each first key, which decide nearly every search. */
+    private final long[] heads;
+
+    /** Where each partition begins in the bytes, and where the last one ends. */
+    private final int[] offsets;
+
+    private final byte[] bytes;
+
+    /** The sum of the hashes of the partitions, so that a change hashes one partition only. */
+    private final long hash;
+
+    private PartitionBlock(long owner, long[] heads, int[] offsets, byte[] bytes, long hash) {
+        this.owner = owner;
+        this.heads = heads;
+        this.offsets = offsets;
+        this.bytes = bytes;
+        this.hash = hash;
+    }
+
+    static PartitionBlock empty(TableId owner) {
+        return new PartitionBlock(owner.value(), new long[0], new int[1], new byte[0], 0);
+    }
+
+    boolean isOf(TableId table) {
+        return owner == table.value();
+    }
+
+    int size() {
+        return heads.length;
+    }
+
+    /** What stands for it in the digest of the tree. */
+    Bytes content() {
+        BinaryWriter writer = new BinaryWriter(Long.BYTES);
+        writer.writeFixed64(hash);
+        return writer.toBytes();
+    }
+
+    /** The partition at a position, for {@link PartitionPacking} to read. */
+    BinaryReader packed(int position) {
+        return new BinaryReader(bytes, offsets[position], offsets[position + 1]);
+    }
+
+    /** How many partitions begin below the key, or at it if that counts. */
+    int countBelow(PlacementKey key, boolean inclusive) {
+        long head = key.hash();
+        int low = 0;
+        int high = heads.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            int comparison = Long.compareUnsigned(heads[middle], head);
+            if (comparison == 0) {
+                comparison = PartitionPacking.compareFirstKey(packed(middle), key);
+            }
+            if (comparison < 0 || (comparison == 0 && inclusive)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    long group(int position) {
+        return PartitionPacking.group(packed(position));
+    }
+
+    /** Of a group that is in this block. */
+    int positionOf(long group) {
+        int position = 0;
+        while (group(position) != group) {
+            position++;
+        }
+        return position;
+    }
+
+    /** The same with one partition in the place of those between two positions, one or none. */
+    PartitionBlock with(int from, int to, KnownPartition added, PartitionPacking packing) {
+        byte[] packed = packing.pack(added);
+        PartitionBlock one =
+                new PartitionBlock(
+                        owner,
+                        new long[] {added.partition().range().from().hash()},
+                        new int[] {0, packed.length},
+                        packed,
+                        0);
+        long changedHash = hash - hashOf(from, to, packing) + added.hash();
+        return part(0, from, 0).followedBy(one).followedBy(part(to, size(), changedHash));
+    }
+
+    /** The partitions before a position, and those from it on. */
+    List<PartitionBlock> cutAt(int position, PartitionPacking packing) {
+        long later = hashOf(position, size(), packing);
+        return List.of(part(0, position, hash - later), part(position, size(), later));
+    }
+
+    private long hashOf(int from, int to, PartitionPacking packing) {
+        long sum = 0;
+        for (int i = from; i < to; i++) {
+            sum += packing.unpack(packed(i)).hash();
+        }
+        return sum;
+    }
+
+    private PartitionBlock part(int from, int to, long partHash) {
+        int[] moved = new int[to - from + 1];
+        Arrays.setAll(moved, i -> offsets[from + i] - offsets[from]);
+        return new PartitionBlock(
+                owner,
+                Arrays.copyOfRange(heads, from, to),
+                moved,
+                Arrays.copyOfRange(bytes, offsets[from], offsets[to]),
+                partHash);
+    }
+
+    private PartitionBlock followedBy(PartitionBlock next) {
+        long[] allHeads = Arrays.copyOf(heads, size() + next.size());
+        System.arraycopy(next.heads, 0, allHeads, size(), next.size());
+        int[] allOffsets = Arrays.copyOf(offsets, allHeads.length + 1);
+        for (int i = 1; i <= next.size(); i++) {
+            allOffsets[size() + i] = bytes.length + next.offsets[i];
+        }
+        byte[] allBytes = Arrays.copyOf(bytes, bytes.length + next.bytes.length);
+        System.arraycopy(next.bytes, 0, allBytes, bytes.length, next.bytes.length);
+        return new PartitionBlock(owner, allHeads, allOffsets, allBytes, hash + next.hash);
+    }
+}

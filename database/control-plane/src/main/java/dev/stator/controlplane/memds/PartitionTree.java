@@ -1,0 +1,311 @@
+package dev.stator.controlplane.memds;
+
+import dev.stator.controlplane.memds.PerkleTree.Entry;
+import dev.stator.model.Bytes;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.messages.MetadataMessage.Branch;
+import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
+import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
+import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
+import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions of all tables and indexes: a Perkle tree of {@linkplain PartitionBlock blocks}, by
+ * owner and first key.
+ *
+ * <p>A block begins with the first partition that is known of an owner, and with each one whose
+ * group has a certain hash. So the blocks follow from the partitions alone, and two trees that know
+ * the same have the same digests, in whatever order they were told.
+ */
+final class PartitionTree {
+    /** On average. Fewer cost memory; more make a change and a repair dearer. */
+    private static final int BLOCK_PARTITIONS = 64;
+
+    private final PartitionPacking packing = new PartitionPacking();
+    private final GroupIndex groups = new GroupIndex();
+    private final RecentRoutes recent = new RecentRoutes();
+    private PerkleTree<PartitionBlock> blocks = PerkleTree.empty(PartitionBlock::content);
+    private long lastGroup;
+
+    /** The highest group that it has ever known; zero before the first. */
+    long lastGroup() {
+        return lastGroup;
+    }
+
+    /** Empty also where the partition that holds the spot is yet to be told. */
+    Optional<PartitionRoute> find(TableId owner, Spot spot) {
+        return switch (spot) {
+            case Spot.At(PlacementKey key) -> at(owner, key);
+            case Spot.Below(Optional<PlacementKey> key) when key.isPresent() ->
+                    below(owner, key.get(), false).filter(route -> reaches(route, key.get()));
+            case Spot.Below _ -> last(owner).filter(route -> route.range().to() == null);
+        };
+    }
+
+    private Optional<PartitionRoute> at(TableId owner, PlacementKey key) {
+        PartitionRoute known = recent.find(blocks, owner, key);
+        if (known != null) {
+            return Optional.of(known);
+        }
+        Optional<PartitionRoute> found =
+                below(owner, key, true).filter(route -> route.range().contains(key));
+        found.ifPresent(route -> recent.put(owner, key, route));
+        return found;
+    }
+
+    private static boolean reaches(PartitionRoute route, PlacementKey key) {
+        PlacementKey to = route.range().to();
+        return to == null || key.compareTo(to) <= 0;
+    }
+
+    private Optional<PartitionRoute> below(TableId owner, PlacementKey key, boolean inclusive) {
+        Bytes sought = key(owner, key);
+        Entry<PartitionBlock> found =
+                of(owner, inclusive ? blocks.floor(sought) : blocks.lower(sought));
+        if (found == null) {
+            return Optional.empty();
+        }
+        PartitionBlock block = found.value();
+        return Optional.of(packing.route(block.packed(block.countBelow(key, inclusive) - 1)));
+    }
+
+    private Optional<PartitionRoute> last(TableId owner) {
+        Bytes next = prefix(new TableId(owner.value() + 1));
+        return Optional.ofNullable(of(owner, blocks.lower(next)))
+                .map(Entry::value)
+                .map(block -> packing.route(block.packed(block.size() - 1)));
+    }
+
+    /** Empty where the group is not one of that owner. */
+    Optional<PartitionDescriptor> find(TableId owner, GroupId group) {
+        return Optional.ofNullable(of(owner, blockOf(group)))
+                .map(Entry::value)
+                .map(block -> unpack(block, block.positionOf(group.value())).partition());
+    }
+
+    private @Nullable Entry<PartitionBlock> blockOf(GroupId group) {
+        Bytes key = groups.get(group.value());
+        return key == null ? null : blocks.floor(key);
+    }
+
+    /** In the order of their ranges. */
+    List<KnownPartition> all(TableId owner) {
+        List<KnownPartition> all = new ArrayList<>();
+        blocks.prefix(prefix(owner)).forEach(block -> all.addAll(unpack(block.value())));
+        return all;
+    }
+
+    long count(TableId owner) {
+        long count = 0;
+        for (Entry<PartitionBlock> block : blocks.prefix(prefix(owner))) {
+            count += block.value().size();
+        }
+        return count;
+    }
+
+    /**
+     * Adds a partition, or changes the one with its first key, whose leader stays known. Ranges
+     * only shrink, so of two ends the lower one is the newer.
+     *
+     * @return whether that is news
+     */
+    boolean put(TableId owner, PartitionDescriptor partition) {
+        lastGroup = Math.max(lastGroup, partition.groupId());
+        PlacementKey from = partition.range().from();
+        Bytes key = key(owner, from);
+        Entry<PartitionBlock> floor = of(owner, blocks.floor(key));
+        if (floor == null) {
+            prepend(owner, key, partition);
+            return true;
+        }
+        PartitionBlock block = floor.value();
+        int position = block.countBelow(from, true);
+        KnownPartition before = unpack(block, position - 1);
+        if (!before.partition().range().from().equals(from)) {
+            insert(floor, position, key, partition);
+            return true;
+        }
+        Invariants.check(
+                before.partition().groupId() == partition.groupId(),
+                "a first key went to another group",
+                before.partition().groupId(),
+                partition.groupId());
+        KeyRange range = before.partition().range();
+        PartitionDescriptor merged =
+                range.contains(partition.range()) ? partition : within(range, partition);
+        if (before.partition().equals(merged)) {
+            return false;
+        }
+        replace(floor, position - 1, new KnownPartition(merged, before.report()));
+        return true;
+    }
+
+    /**
+     * Divides the parent where it is known as it was right before the split. Else the split is
+     * known, or an earlier one is missing, whose keys would be left without a partition.
+     */
+    void put(MadeSplit split) {
+        TableId owner = split.child().owner();
+        PartitionDescriptor child = split.child().partition();
+        KeyRange upper = child.range();
+        boolean isNext =
+                find(owner, new Spot.Below(Optional.ofNullable(upper.to())))
+                        .filter(last -> last.group().equals(split.parent()))
+                        .map(PartitionRoute::range)
+                        .filter(whole -> Objects.equals(whole.to(), upper.to()))
+                        .filter(whole -> whole.from().compareTo(upper.from()) < 0)
+                        .isPresent();
+        if (isNext) {
+            PartitionDescriptor parent = find(owner, split.parent()).orElseThrow();
+            put(owner, within(new KeyRange(parent.range().from(), upper.from()), parent));
+            put(owner, child);
+        }
+    }
+
+    private static PartitionDescriptor within(KeyRange range, PartitionDescriptor partition) {
+        return new PartitionDescriptor(
+                partition.partitionId(), range, partition.groupId(), partition.members());
+    }
+
+    /** Whether every key of the owner is in a partition that is known. */
+    boolean isWhole(TableId owner) {
+        PlacementKey next = PlacementKey.FIRST;
+        for (KnownPartition known : all(owner)) {
+            if (!known.partition().range().from().equals(next)) {
+                return false;
+            }
+            next = known.partition().range().to();
+        }
+        return next == null;
+    }
+
+    /** Below all that is known of the owner. */
+    private void prepend(TableId owner, Bytes key, PartitionDescriptor partition) {
+        Entry<PartitionBlock> next = of(owner, blocks.higher(key));
+        PartitionBlock rest = PartitionBlock.empty(owner);
+        if (next != null && !beginsBlock(next.value().group(0))) {
+            rest = next.value();
+            blocks = blocks.without(next.key());
+        }
+        add(key, rest.with(0, 0, new KnownPartition(partition, null), packing));
+    }
+
+    private void insert(
+            Entry<PartitionBlock> into, int position, Bytes key, PartitionDescriptor partition) {
+        PartitionBlock grown =
+                into.value().with(position, position, new KnownPartition(partition, null), packing);
+        if (beginsBlock(partition.groupId())) {
+            List<PartitionBlock> parts = grown.cutAt(position, packing);
+            blocks = blocks.with(into.key(), parts.getFirst());
+            add(key, parts.getLast());
+        } else {
+            blocks = blocks.with(into.key(), grown);
+            groups.put(partition.groupId(), into.key());
+        }
+    }
+
+    private static boolean beginsBlock(long group) {
+        return GroupIndex.spread(group) % BLOCK_PARTITIONS == 0;
+    }
+
+    private void add(Bytes key, PartitionBlock block) {
+        blocks = blocks.with(key, block);
+        for (int i = 0; i < block.size(); i++) {
+            groups.put(block.group(i), key);
+        }
+    }
+
+    private void replace(Entry<PartitionBlock> in, int position, KnownPartition changed) {
+        blocks = blocks.with(in.key(), in.value().with(position, position + 1, changed, packing));
+    }
+
+    /**
+     * Takes over the report of a leader, unless a later leader has spoken.
+     *
+     * @param isFresh whether it is newer than what the same leader is known to have said
+     */
+    void put(GroupRoute report, boolean isFresh) {
+        Entry<PartitionBlock> block = blockOf(report.group());
+        if (block == null) {
+            return;
+        }
+        int position = block.value().positionOf(report.group().value());
+        KnownPartition before = unpack(block.value(), position);
+        GroupRoute known = before.report();
+        if (known == null
+                || report.ballotRound() > known.ballotRound()
+                || (isFresh
+                        && report.ballotRound() == known.ballotRound()
+                        && !report.equals(known))) {
+            replace(block, position, new KnownPartition(before.partition(), report));
+        }
+    }
+
+    void remove(TableId owner) {
+        List<Entry<PartitionBlock>> gone = new ArrayList<>();
+        blocks.prefix(prefix(owner)).forEach(gone::add);
+        for (Entry<PartitionBlock> block : gone) {
+            blocks = blocks.without(block.key());
+            for (int i = 0; i < block.value().size(); i++) {
+                groups.remove(block.value().group(i));
+            }
+        }
+    }
+
+    /** Of the blocks whose keys begin with these bytes. */
+    Bytes digest(Bytes prefix) {
+        return blocks.digest(prefix);
+    }
+
+    /** Adds what lies right below a prefix: branches, and the reports of a block that is there. */
+    void open(Bytes prefix, List<Branch> branches, List<GroupRoute> reports) {
+        PerkleTree.Fork<PartitionBlock> fork = blocks.fork(prefix);
+        fork.prefixes().forEach(below -> branches.add(new Branch(below, digest(below))));
+        PartitionBlock block = fork.value();
+        if (block != null) {
+            for (KnownPartition known : unpack(block)) {
+                GroupRoute report = known.report();
+                if (report != null) {
+                    reports.add(report);
+                }
+            }
+        }
+    }
+
+    private List<KnownPartition> unpack(PartitionBlock block) {
+        return IntStream.range(0, block.size()).mapToObj(i -> unpack(block, i)).toList();
+    }
+
+    private KnownPartition unpack(PartitionBlock block, int position) {
+        return packing.unpack(block.packed(position));
+    }
+
+    /** The block if it is one of that owner, else null. */
+    private static @Nullable Entry<PartitionBlock> of(
+            TableId owner, @Nullable Entry<PartitionBlock> block) {
+        return block != null && block.value().isOf(owner) ? block : null;
+    }
+
+    static Bytes prefix(TableId owner) {
+        return key(owner, PlacementKey.FIRST);
+    }
+
+    private static Bytes key(TableId owner, PlacementKey key) {
+        BinaryWriter writer = new BinaryWriter(Long.BYTES + key.bytes().size());
+        writer.writeFixed64(owner.value());
+        writer.writeRaw(key.bytes().unsafeArray());
+        return Bytes.wrap(writer.finish());
+    }
+}

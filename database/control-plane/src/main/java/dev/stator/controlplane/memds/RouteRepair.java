@@ -1,0 +1,118 @@
+package dev.stator.controlplane.memds;
+
+import dev.stator.model.Bytes;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.MetadataMessage.Branch;
+import dev.stator.protocol.messages.MetadataMessage.CompareRoutes;
+import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
+import dev.stator.protocol.messages.MetadataMessage.RoutesCompared;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.replication.NodeId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the leaders that another MemDS node has heard of and this one has not, by comparing digests
+ * from the root of the tree down. Each node takes what it lacks, from one of the others in turn.
+ *
+ * <pre>
+ * RESTING    after a while the next node is sent the digest of the root: COMPARING
+ * COMPARING  for each digest that differs the other node answers with those right below it, or with
+ *            the routes of a block. Digests that differ here are sent back, a few at a time.
+ *            None is left, or no answer comes: RESTING
+ * </pre>
+ *
+ * Nodes that know the same exchange one digest. Only routes are taken: tables and ranges are told
+ * again and again, and a node that was cut off could bring back what was removed.
+ */
+final class RouteRepair {
+    /** From one comparison to the next, and how long an answer is waited for. */
+    static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Of one question. The answer has up to 256 digests and one block for each. */
+    static final int BRANCHES_MAX = 8;
+
+    /** Branches that differ and are yet to be asked for. More are left to the next comparison. */
+    private static final int WAITING_MAX = 16_384;
+
+    private final Address self;
+    private final Consumer<Envelope> send;
+    private final PartitionTree partitions;
+    private final Deque<Bytes> waiting = new ArrayDeque<>();
+    private List<NodeId> others = List.of();
+    private int turn;
+    private long lastCallId;
+    private @Nullable Long askedAtNanos;
+
+    RouteRepair(Address self, Consumer<Envelope> send, PartitionTree partitions) {
+        this.self = self;
+        this.send = send;
+        this.partitions = partitions;
+        this.turn = Long.hashCode(self.node().low());
+    }
+
+    void become(List<ClusterNode> nodes) {
+        others =
+                NodeList.with(NodeRole.MEMDS, nodes).stream()
+                        .map(ClusterNode::node)
+                        .filter(node -> !node.equals(self.node()))
+                        .toList();
+    }
+
+    void tick(long nowNanos) {
+        if (!others.isEmpty()
+                && (askedAtNanos == null || nowNanos - askedAtNanos >= INTERVAL_NANOS)) {
+            turn = Math.floorMod(turn + 1, others.size());
+            waiting.clear();
+            waiting.add(Bytes.EMPTY);
+            ask(Address.memDs(others.get(turn)), nowNanos);
+        }
+    }
+
+    private void ask(Address other, long nowNanos) {
+        List<Branch> branches = new ArrayList<>();
+        while (!waiting.isEmpty() && branches.size() < BRANCHES_MAX) {
+            Bytes prefix = waiting.removeLast();
+            branches.add(new Branch(prefix, partitions.digest(prefix)));
+        }
+        askedAtNanos = nowNanos;
+        send.accept(new Envelope(self, other, new CompareRoutes(++lastCallId, branches)));
+    }
+
+    RoutesCompared answer(CompareRoutes question) {
+        List<Branch> below = new ArrayList<>();
+        List<GroupRoute> routes = new ArrayList<>();
+        question.branches().stream()
+                .limit(BRANCHES_MAX)
+                .filter(this::differs)
+                .forEach(branch -> partitions.open(branch.prefix(), below, routes));
+        return new RoutesCompared(question.callId(), below, routes);
+    }
+
+    private boolean differs(Branch branch) {
+        return !partitions.digest(branch.prefix()).equals(branch.digest());
+    }
+
+    void answered(Address other, RoutesCompared answer, long nowNanos) {
+        if (answer.callId() != lastCallId) {
+            return;
+        }
+        answer.routes().forEach(route -> partitions.put(route, false));
+        for (Branch branch : answer.branches()) {
+            if (waiting.size() < WAITING_MAX && differs(branch)) {
+                waiting.add(branch.prefix());
+            }
+        }
+        if (!waiting.isEmpty()) {
+            ask(other, nowNanos);
+        }
+    }
+}

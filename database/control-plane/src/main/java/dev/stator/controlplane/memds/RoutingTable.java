@@ -1,0 +1,210 @@
+package dev.stator.controlplane.memds;
+
+import dev.stator.controlplane.memds.PerkleTree.Entry;
+import dev.stator.model.Bytes;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
+import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
+import dev.stator.protocol.messages.MetadataMessage.TableEntry;
+import dev.stator.protocol.messages.MetadataMessage.TablePiece;
+import dev.stator.protocol.messages.MetadataMessage.TableSlice;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tables by name and by identifier, and their partitions: what a MemDS node knows. A group is known
+ * as long as its table or index is.
+ */
+final class RoutingTable {
+    /** As they were told, whole or as outlines, without routes. */
+    private PerkleTree<TableEntry> byName = PerkleTree.empty(RoutingTable::content);
+
+    private PerkleTree<TableEntry> byId = PerkleTree.empty(RoutingTable::content);
+    private final PartitionTree partitions = new PartitionTree();
+
+    /** The tables, and their global secondary indexes. Never iterated. */
+    private final Set<TableId> owners = new HashSet<>();
+
+    private long changes;
+
+    /** How often a table came, went, or became another one for routers. */
+    long changes() {
+        return changes;
+    }
+
+    int size() {
+        return byId.size();
+    }
+
+    PartitionTree partitions() {
+        return partitions;
+    }
+
+    /** Whether a table or a global secondary index has this identifier. */
+    boolean has(TableId owner) {
+        return owners.contains(owner);
+    }
+
+    /** The tables with the lowest identifiers, as they were told. */
+    List<TableDescriptor> first(int count) {
+        List<TableDescriptor> first = new ArrayList<>();
+        for (var rest = byId.all().iterator(); rest.hasNext() && first.size() < count; ) {
+            first.add(rest.next().value().table());
+        }
+        return first;
+    }
+
+    Optional<TableDescriptor> find(TableId table) {
+        return Optional.ofNullable(byId.get(idKey(table))).map(TableEntry::table);
+    }
+
+    TableDescriptor withPartitions(TableDescriptor table) {
+        return table.withPartitions(
+                owner -> partitions.all(owner).stream().map(KnownPartition::partition).toList());
+    }
+
+    /** As it was told. A closed table has no name for routers; only its partitions are found. */
+    Optional<TableDescriptor> find(String accountId, String tableName) {
+        return Optional.ofNullable(byName.get(nameKey(accountId, tableName)))
+                .map(TableEntry::table)
+                .filter(table -> !table.isClosed());
+    }
+
+    void put(TableEntry told) {
+        TableDescriptor table = told.table();
+        TableEntry entry = new TableEntry(table, told.version(), List.of());
+        TableEntry before = byId.get(idKey(table.id()));
+        boolean isNews = before == null || !before.table().equals(table);
+        if (isNews || !entry.equals(before)) { // Most are told again and again.
+            byId = byId.with(idKey(table.id()), entry);
+            byName = byName.with(nameKey(table), entry);
+        }
+        if (isNews) {
+            changes++;
+            Map<TableId, List<PartitionDescriptor>> present = table.partitionsByOwner();
+            if (before != null) {
+                ownersOf(before).stream()
+                        .filter(id -> !present.containsKey(id))
+                        .forEach(this::drop);
+            }
+            present.forEach(this::put);
+        }
+        told.routes().forEach(route -> partitions.put(route, isNews));
+    }
+
+    /** All partitions of an owner, or none where they come in pieces. */
+    private void put(TableId owner, List<PartitionDescriptor> all) {
+        owners.add(owner);
+        if (all.isEmpty()) {
+            return;
+        }
+        List<KnownPartition> known = partitions.all(owner);
+        partitions.remove(owner);
+        all.forEach(partition -> partitions.put(owner, partition));
+        for (KnownPartition partition : known) {
+            GroupRoute report = partition.report();
+            if (report != null) {
+                partitions.put(report, false);
+            }
+        }
+    }
+
+    void put(TablePiece piece) {
+        Set<GroupId> changed = new HashSet<>();
+        for (OwnedPartition owned : piece.partitions()) {
+            if (has(owned.owner()) && partitions.put(owned.owner(), owned.partition())) {
+                changed.add(new GroupId(owned.partition().groupId()));
+            }
+        }
+        piece.routes().forEach(route -> partitions.put(route, changed.contains(route.group())));
+    }
+
+    /** Whether all partitions are known of the piece's table. Leaders may have told of more. */
+    boolean isComplete(TablePiece piece) {
+        TableEntry table = byId.get(idKey(piece.table()));
+        return table != null
+                && ownersOf(table).stream().mapToLong(partitions::count).sum()
+                        >= piece.partitionCount()
+                && ownersOf(table).stream().allMatch(partitions::isWhole);
+    }
+
+    private static Set<TableId> ownersOf(TableEntry table) {
+        return table.table().partitionsByOwner().keySet();
+    }
+
+    private void drop(TableId owner) {
+        owners.remove(owner);
+        partitions.remove(owner);
+    }
+
+    void remove(TableId table) {
+        Bytes idKey = idKey(table);
+        TableEntry entry = byId.get(idKey);
+        if (entry == null) {
+            return;
+        }
+        changes++;
+        ownersOf(entry).forEach(this::drop);
+        byId = byId.without(idKey);
+        Bytes nameKey = nameKey(entry.table());
+        TableEntry named = byName.get(nameKey);
+        if (named != null && named.table().id().equals(table)) {
+            byName = byName.without(nameKey);
+        }
+    }
+
+    /** Takes over a slice, and drops every other table that is in its range. */
+    void replace(TableSlice slice) {
+        List<TableId> gone = new ArrayList<>();
+        for (Entry<TableEntry> entry : byId.greaterThan(idKey(slice.after()))) {
+            TableId id = entry.value().table().id();
+            if (id.compareTo(slice.upTo()) > 0) {
+                break;
+            }
+            gone.add(id);
+        }
+        for (TableEntry table : slice.tables()) {
+            gone.remove(table.table().id());
+        }
+        gone.forEach(this::remove);
+        slice.tables().forEach(this::put);
+    }
+
+    /** Equal at two MemDS nodes exactly where they know the same. */
+    Bytes digest() {
+        BinaryWriter writer = new BinaryWriter();
+        writer.writeBytes(byId.digest());
+        writer.writeBytes(partitions.digest(Bytes.EMPTY));
+        return writer.toBytes();
+    }
+
+    private static Bytes idKey(TableId table) {
+        return PartitionTree.prefix(table);
+    }
+
+    private static Bytes nameKey(TableDescriptor table) {
+        return nameKey(table.accountId(), table.name());
+    }
+
+    private static Bytes nameKey(String accountId, String tableName) {
+        BinaryWriter writer = new BinaryWriter(64);
+        writer.writeString(accountId);
+        writer.writeString(tableName);
+        return writer.toBytes();
+    }
+
+    private static Bytes content(TableEntry table) {
+        BinaryWriter writer = new BinaryWriter(2 * Long.BYTES);
+        writer.writeFixed64(table.table().id().value());
+        writer.writeFixed64(table.version());
+        return writer.toBytes();
+    }
+}

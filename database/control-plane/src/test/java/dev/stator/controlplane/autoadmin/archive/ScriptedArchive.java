@@ -1,0 +1,141 @@
+package dev.stator.controlplane.autoadmin.archive;
+
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.archive.ArchiveReport.Uploaded;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The spool and the archivist of one node, which say what a test has set. */
+final class ScriptedArchive implements ArchivePort {
+    /** What the archivists of all nodes find in the object store. */
+    static final class Store {
+        private final Random tokens = new Random(1);
+        boolean archivesAll = true;
+        ArchiveStatus.State state = ArchiveStatus.State.OPEN;
+
+        /** The epoch that the state and the folded objects belong to; all others are empty. */
+        long epoch;
+
+        List<Folded> folded = List.of();
+        List<GroupId> wantedBases = List.of();
+        List<ArchiveStatus.Window> windows = List.of();
+        List<ArchiveStatus.Finding> findings = List.of();
+        String error = "";
+        long manifest = 7;
+        long publishedMillis = 1;
+        String place = "scripted";
+        long checkServed;
+        long retentionMillis;
+        Map<GroupId, Long> reachedLsns = Map.of();
+    }
+
+    private final Store store;
+    final List<ArchiveAssignment> assignments = new ArrayList<>();
+    @Nullable ArchiveAssignment assignment;
+    String keyId = "";
+    @Nullable String ownPlace;
+    ArchiveOrders orders = ArchiveOrders.NONE;
+    List<Uploaded> uploads = List.of();
+    List<GroupId> basesUnderWay = List.of();
+    List<GroupId> heldGroups = List.of();
+    ArchiveReport.Spool spool = ArchiveReport.Spool.EMPTY;
+    ArchiveReport.Doubts doubts = ArchiveReport.Doubts.NONE;
+
+    ScriptedArchive(Store store) {
+        this.store = store;
+    }
+
+    @Override
+    public boolean archivesAll() {
+        return store.archivesAll;
+    }
+
+    @Override
+    public List<String> places() {
+        return List.of(location());
+    }
+
+    @Override
+    public String keyId() {
+        return keyId;
+    }
+
+    @Override
+    public String location() {
+        return ownPlace == null ? store.place : ownPlace;
+    }
+
+    @Override
+    public void obey(ArchiveOrders given) {
+        orders = given;
+    }
+
+    @Override
+    public ArchiveReport report() {
+        return new ArchiveReport(
+                uploads, orders.demand(), basesUnderWay, spool, doubts, heldGroups);
+    }
+
+    @Override
+    public long newToken() {
+        return store.tokens.nextLong();
+    }
+
+    @Override
+    public void assign(ArchiveAssignment given) {
+        assignment = given;
+        assignments.add(given);
+    }
+
+    @Override
+    public void dismiss() {
+        assignment = null;
+    }
+
+    @Override
+    public Optional<ArchiveStatus> status() {
+        return Optional.ofNullable(assignment).map(given -> statusOf(given.claim()));
+    }
+
+    private ArchiveStatus statusOf(ArchiveAssignment.Claim claim) {
+        if (claim.epoch() != store.epoch) {
+            return ArchiveStatus.without(
+                    claim.epoch(), claim.token(), ArchiveStatus.State.OPEN, "");
+        }
+        return new ArchiveStatus(
+                claim.epoch(),
+                claim.token(),
+                store.state,
+                store.error,
+                new ArchiveStatus.Manifest(
+                        store.manifest, store.publishedMillis, 1, 1, store.folded),
+                store.windows,
+                store.findings,
+                store.wantedBases,
+                new ArchiveStatus.Check(0, store.checkServed),
+                new ArchivedMoments(
+                        Set.of(),
+                        _ -> null,
+                        Set.of(),
+                        false,
+                        List.of(),
+                        Map.of(),
+                        store.retentionMillis * 1000,
+                        Map.of(),
+                        store.reachedLsns,
+                        0,
+                        0));
+    }
+}

@@ -1,0 +1,163 @@
+package dev.stator.controlplane.autoadmin.backups;
+
+import dev.stator.controlplane.autoadmin.SmallWorld;
+import dev.stator.controlplane.autoadmin.jobs.ArchivedCluster;
+import dev.stator.controlplane.autoadmin.jobs.ScriptedNode;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveAssignment.Pin;
+import dev.stator.protocol.archive.ArchiveStatus.Gap;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.ArchivedMoments.Reach;
+import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.format.ArchiveRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The archive of one table and of the system group, each of whose steps can stall by itself. */
+final class LaggingArchive {
+    private static final long MICROS = 1_000;
+
+    enum Work {
+        TABLE_UPLOADS,
+        SYSTEM_UPLOADS,
+        CHECKS
+    }
+
+    private record TableMark(Reach reach, long settledMicros) {}
+
+    private record SystemMark(long demand, List<Backup> backups) {}
+
+    /** A check of the objects that the pins had when it began. */
+    private record Check(long token, long demand, Set<Pin> pins) {}
+
+    final Set<Work> stalled = EnumSet.noneOf(Work.class);
+
+    /** The records of backups that a cluster would have if it were restored now. */
+    List<Backup> records = List.of();
+
+    /** The pins whose objects a check has found. */
+    final Set<Pin> checked = new HashSet<>();
+
+    /** The highest timestamp of the writes that were acknowledged. */
+    long highestMicros;
+
+    /** Whether the next upload of the table's marks follows a hole. */
+    boolean hasHole;
+
+    private final ArchivedCluster cluster;
+    private final SmallWorld world;
+    private final TableId table;
+    private final Queue<TableMark> tableMarks = new ArrayDeque<>();
+    private final Queue<SystemMark> systemMarks = new ArrayDeque<>();
+    private final Map<TableId, Reach> reaches = new TreeMap<>();
+    private final Map<Long, Long> checkedByToken = new TreeMap<>();
+    private Optional<Check> running = Optional.empty();
+    private long lastDemand;
+    private boolean hasLastMark;
+
+    LaggingArchive(ArchivedCluster cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.table = cluster.source.id();
+        cluster.windows = List.of(new Window(table, 0, nowMicros(), List.of()));
+        cluster.nodes.values().forEach(node -> node.moments = () -> momentsAt(node));
+    }
+
+    private long nowMicros() {
+        return world.wallMillis() * MICROS;
+    }
+
+    Window window() {
+        return cluster.windows.getFirst();
+    }
+
+    private Set<Pin> wholePins(ArchiveAssignment assignment) {
+        return assignment.pins().stream()
+                .filter(pin -> window().contains(pin.micros()))
+                .collect(Collectors.toSet());
+    }
+
+    private ArchivedMoments momentsAt(ScriptedNode node) {
+        ArchiveAssignment assignment = Objects.requireNonNull(node.assignment);
+        return ArchivedMoments.NONE
+                .withWholePins(wholePins(assignment))
+                .withReaches(reaches::get)
+                .withBackupsChecked(checkedByToken.getOrDefault(assignment.claim().token(), 0L));
+    }
+
+    void step() {
+        cluster.nodes.values().forEach(this::mark);
+        if (!hasLastMark && world.store.tables().isEmpty()) {
+            hasLastMark = true;
+            Reach last = new Reach(ArchiveRecord.Mark.LAST, highestMicros);
+            tableMarks.add(new TableMark(last, Math.max(nowMicros(), highestMicros + MICROS)));
+        }
+        while (goesOn(Work.TABLE_UPLOADS) && !tableMarks.isEmpty()) {
+            upload(tableMarks.remove());
+        }
+        while (goesOn(Work.SYSTEM_UPLOADS) && !systemMarks.isEmpty()) {
+            SystemMark mark = systemMarks.remove();
+            reaches.put(TableId.NONE, new Reach(mark.demand(), 0));
+            records = mark.backups();
+        }
+        if (goesOn(Work.CHECKS)) {
+            check();
+        }
+    }
+
+    private boolean goesOn(Work work) {
+        return !stalled.contains(work) && cluster.random.nextInt(3) != 0;
+    }
+
+    private void mark(ScriptedNode node) {
+        if (node.demand <= lastDemand) {
+            return;
+        }
+        lastDemand = node.demand;
+        systemMarks.add(new SystemMark(lastDemand, cluster.backups));
+        if (!hasLastMark && (node.demanded.isEmpty() || node.demanded.contains(table))) {
+            tableMarks.add(new TableMark(new Reach(lastDemand, highestMicros), nowMicros()));
+        }
+    }
+
+    private void upload(TableMark mark) {
+        List<Gap> gaps = new ArrayList<>(window().gaps());
+        long settledMicros = mark.settledMicros();
+        if (hasHole && settledMicros > window().latestMicros() + 10 * MICROS) {
+            gaps.add(new Gap(window().latestMicros() + 1, settledMicros - 5 * MICROS));
+        }
+        hasHole = false;
+        reaches.put(table, mark.reach());
+        cluster.windows = List.of(new Window(table, 0, settledMicros, gaps));
+    }
+
+    private void check() {
+        running.ifPresent(check -> {
+            checked.addAll(check.pins());
+            checkedByToken.put(check.token(), check.demand());
+        });
+        running =
+                Optional.ofNullable(cluster.leader().assignment)
+                        .filter(given -> given.newBackups().tables().contains(table))
+                        .filter(given ->
+                                given.newBackups().demand()
+                                        > checkedByToken.getOrDefault(given.claim().token(), 0L))
+                        .map(given ->
+                                new Check(
+                                        given.claim().token(),
+                                        given.newBackups().demand(),
+                                        wholePins(given)));
+    }
+}

@@ -1,0 +1,142 @@
+package dev.stator.controlplane.autoadmin.jobs;
+
+import dev.stator.controlplane.autoadmin.SmallWorld;
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Window;
+import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.jobs.JobOrder;
+import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobWorker;
+import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The archivist and the worker of one node. */
+public final class ScriptedNode implements ArchivePort, JobWorker {
+    private final SmallWorld world;
+    private final Supplier<Optional<List<Window>>> windows;
+    public @Nullable ArchiveAssignment assignment;
+    public final List<ArchiveAssignment> assignments = new ArrayList<>();
+    public List<JobOrder> orders = List.of();
+    public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
+    public String error = "";
+    public String location = "scripted";
+    public long checked;
+    public boolean archivesAll = true;
+    public List<GroupId> wantedBases = List.of();
+    public List<GroupId> basesUnderWay = List.of();
+    public final List<List<TableId>> spooled = new ArrayList<>();
+    public long demand;
+    public ArchiveStatus.Manifest manifest = ArchiveStatus.Manifest.NONE;
+    public List<TableId> demanded = List.of();
+    Optional<JobWorker.Found> found = Optional.empty();
+    List<JobWorker.Report> reports = List.of();
+
+    /**
+     * @param windows empty while the archive's store is away
+     */
+    public ScriptedNode(SmallWorld world, Supplier<Optional<List<Window>>> windows) {
+        this.world = world;
+        this.windows = windows;
+    }
+
+    public void report(JobWorker.State state, JobProgress progress, String reason) {
+        reports = List.of(new JobWorker.Report(orders.getFirst().id(), state, progress, reason));
+    }
+
+    @Override
+    public ArchiveReport report() {
+        return new ArchiveReport(
+                List.of(), 0, basesUnderWay, ArchiveReport.Spool.EMPTY, ArchiveReport.Doubts.NONE);
+    }
+
+    @Override
+    public boolean archivesAll() {
+        return archivesAll;
+    }
+
+    @Override
+    public List<String> places() {
+        return List.of(location());
+    }
+
+    @Override
+    public String keyId() {
+        return "";
+    }
+
+    @Override
+    public String location() {
+        return location;
+    }
+
+    @Override
+    public void obey(ArchiveOrders given) {
+        spooled.add(given.tables());
+        demand = given.demand();
+        demanded = given.demanded();
+    }
+
+    @Override
+    public long newToken() {
+        return world.nowMillis + 1;
+    }
+
+    @Override
+    public void assign(ArchiveAssignment given) {
+        assignment = given;
+        assignments.add(given);
+    }
+
+    @Override
+    public void assign(List<JobOrder> given) {
+        orders = given;
+        reports = given.isEmpty() ? List.of() : reports;
+    }
+
+    @Override
+    public void dismiss() {
+        assignment = null;
+    }
+
+    @Override
+    public Optional<ArchiveStatus> status() {
+        return Optional.ofNullable(assignment)
+                .filter(_ -> windows.get().isPresent())
+                .map(given ->
+                        new ArchiveStatus(
+                                given.claim().epoch(),
+                                given.claim().token(),
+                                ArchiveStatus.State.OPEN,
+                                error,
+                                manifest,
+                                windows.get().orElseThrow().stream()
+                                        .sorted(Comparator.comparing(ArchiveStatus.Window::table))
+                                        .toList(),
+                                List.of(),
+                                wantedBases,
+                                new ArchiveStatus.Check(0, checked),
+                                moments.get()));
+    }
+
+    @Override
+    public List<JobWorker.Report> reports() {
+        return reports;
+    }
+
+    @Override
+    public Supplier<Optional<JobWorker.Found>> find(TableMoment moment, PlacementKey key) {
+        return () -> found;
+    }
+}

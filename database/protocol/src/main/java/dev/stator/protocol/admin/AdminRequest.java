@@ -1,0 +1,418 @@
+package dev.stator.protocol.admin;
+
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
+import dev.stator.generator.Tail;
+import dev.stator.generator.Transparent;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.ForwardedCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.WatchCall;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableIdentity;
+import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.archive.BackupQuery;
+import dev.stator.protocol.archive.ClusterRestore;
+import dev.stator.protocol.availability.HistoryQuery;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.globaltables.ReplicaChange;
+import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.scrub.ScrubOrder;
+import dev.stator.protocol.streams.StreamName;
+import dev.stator.protocol.streams.StreamShardChoice;
+import dev.stator.protocol.tables.TableChange;
+import dev.stator.protocol.throttling.ThrottlingChange;
+import dev.stator.replication.GroupId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request to the control plane, checked against the API's rules but not yet against what exists.
+ */
+public sealed interface AdminRequest extends RequestScope {
+    /**
+     * Makes a table.
+     *
+     * @param table the wanted one; its id, partitions, status and times are given by auto-admin
+     * @param policy a resource-based one, in its canonical form
+     */
+    @Tag(
+            value = {1, 6},
+            since = FeatureLevel.FIRST)
+    record CreateTable(
+            TableDescriptor table, @Tail(since = FeatureLevel.FIRST) Optional<String> policy)
+            implements AdminRequest {
+        @Override
+        public List<String> tableNames() {
+            return List.of(table.name());
+        }
+
+        public CreateTable(TableDescriptor table) {
+            this(table, Optional.empty());
+        }
+    }
+
+    @Tag(value = 2, since = FeatureLevel.FIRST)
+    record DescribeTable(String accountId, String tableName)
+            implements AdminRequest, ReadOnly, OfTable {}
+
+    @Tag(value = 3, since = FeatureLevel.FIRST)
+    record DeleteTable(String accountId, String tableName) implements AdminRequest, OfTable {}
+
+    @Tag(value = 4, since = FeatureLevel.FIRST)
+    record UpdateTable(String accountId, String tableName, TableChange change)
+            implements AdminRequest, OfTable {}
+
+    /**
+     * @param replicaId that of the table, which is not found otherwise; empty if it is regional
+     */
+    @Tag(value = 150, since = FeatureLevel.GLOBAL_TABLES)
+    record ChangeReplicas(
+            String accountId, String tableName, String replicaId, ReplicaChange change)
+            implements AdminRequest, OfTable {}
+
+    /** Asks for the global tables of all accounts, in the order of their identifiers. */
+    @Tag(value = 151, since = FeatureLevel.GLOBAL_TABLES)
+    record ListGlobalTables(long afterTableId) implements AdminRequest, ReadOnly, OfNoTable {}
+
+    /** Asks for the resource-based policy of a table. */
+    @Tag(value = 7, since = FeatureLevel.FIRST)
+    record DescribePolicy(String accountId, String tableName)
+            implements AdminRequest, ReadOnly, OfTable {}
+
+    /**
+     * Asks for what a router needs to authorize a request: also for a table that MemDS does not
+     * know since it is being created or deleted, and for the stream of a deleted table.
+     *
+     * @param streamLabel empty to ask about the table itself
+     */
+    @Tag(value = 160, since = FeatureLevel.POLICIES)
+    record DescribeAccess(String accountId, String tableName, Optional<String> streamLabel)
+            implements AdminRequest, ReadOnly, OfTable {}
+
+    /**
+     * Changes the resource-based policy of a table.
+     *
+     * @param policy in its canonical form; empty to delete it
+     * @param expectedRevisionId of the policy that is to be changed, or NO_POLICY
+     */
+    @Tag(value = 8, since = FeatureLevel.FIRST)
+    record ChangePolicy(
+            String accountId,
+            String tableName,
+            Optional<String> policy,
+            Optional<String> expectedRevisionId)
+            implements AdminRequest, OfTable {}
+
+    /**
+     * Names tables in the order of their UTF-8 bytes.
+     *
+     * @param startAfter the names after this one
+     */
+    @Tag(value = 5, since = FeatureLevel.FIRST)
+    record ListTables(String accountId, Optional<String> startAfter, @Signed int limit)
+            implements AdminRequest, ReadOnly, OfNoTable {}
+
+    /**
+     * Asks for groups and their members, in the order of their identities.
+     *
+     * @param after the groups after this one; zero for the first
+     */
+    @Tag(value = 15, since = FeatureLevel.NODES_JOIN)
+    record ListGroups(long after, int limit) implements AboutNodes, ReadOnly {}
+
+    /** The same for the system group and the groups of which one node is a member. */
+    @Tag(value = 170, since = FeatureLevel.GROUPS_OF_NODE)
+    record ListGroupsOf(String nodeName, long after, int limit) implements AboutNodes, ReadOnly {}
+
+    /**
+     * Asks for partitions: table by table, its own in the order of their keys and then those of its
+     * indexes.
+     *
+     * @param after the group of the last one that is known; zero for the first
+     */
+    @Tag(value = 18, since = FeatureLevel.SPLITS)
+    record ListPartitions(long after) implements AboutNodes, ReadOnly {}
+
+    /** The same for the tables of one account, or of one name. An empty text selects all. */
+    @Tag(value = 175, since = FeatureLevel.PARTITIONS_OF_TABLE)
+    record ListPartitionsOf(String accountId, String tableName, long after)
+            implements AboutNodes, ReadOnly {}
+
+    /** Adds an event that only one node has seen to those of the cluster. */
+    @Tag(value = 26, since = FeatureLevel.HEALTH)
+    record NoteEvent(String text) implements AboutNodes {}
+
+    /** A question that each node answers for itself, whether or not its auto-admin leads. */
+    sealed interface ToEachNode extends AboutNodes, ReadOnly {}
+
+    /** A question that the watch of each process answers. No role of a node gets it. */
+    sealed interface ToEachWatch extends ToEachNode {}
+
+    @Tag(value = 110, since = FeatureLevel.WATCH)
+    record DescribeHistory(HistoryQuery query) implements ToEachWatch {}
+
+    /** Carries an operator's call to the processes. */
+    @Transparent({
+        WatchCall.ListAlarms.class,
+        WatchCall.DescribeNodeMetrics.class,
+        WatchCall.DescribeTableMetrics.class,
+        WatchCall.DescribeDiagnostics.class
+    })
+    record ForwardedToWatch(WatchCall.ToProcess call) implements ToEachWatch {}
+
+    /** Asks a node for the numbers of its replicas. */
+    @Tag(value = 24, since = FeatureLevel.HEALTH)
+    record CountReplicas() implements ToEachNode {}
+
+    /**
+     * Asks a node what the routers of its process have counted lately.
+     *
+     * @param seconds how far back
+     */
+    @Tag(value = 90, since = FeatureLevel.THROTTLING)
+    record DescribeConsumption(Optional<String> accountId, Optional<String> tableName, int seconds)
+            implements ToEachNode {}
+
+    /** Asks a node for its replicas of these groups. */
+    @Tag(value = 25, since = FeatureLevel.HEALTH)
+    record DescribeReplicas(List<GroupId> groups) implements ToEachNode {
+        public DescribeReplicas {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /** Passes an order to a node, and asks for the scrubs of its replicas of these groups. */
+    @Tag(value = 27, since = FeatureLevel.SCRUB)
+    record DescribeScrubs(List<GroupId> groups, ScrubOrder order) implements ToEachNode {
+        public DescribeScrubs {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /**
+     * Marks a request that changes nothing and is answered at once, so a router retries it soon.
+     */
+    interface ReadOnly {}
+
+    /** What is asked about the nodes of the cluster. */
+    sealed interface AboutNodes extends AdminRequest, OfNoTable {}
+
+    /** Asks for the nodes of the cluster. */
+    @Tag(value = 11, since = FeatureLevel.MEMBERS_CHANGE)
+    record ListNodes() implements AboutNodes, ReadOnly {}
+
+    /** Adds a node to the cluster, or notes that one is reached elsewhere. */
+    @Tag(value = 13, since = FeatureLevel.NODES_JOIN)
+    record AddNode(ClusterNode node) implements AboutNodes {}
+
+    /** A request about point-in-time recovery. */
+    sealed interface AboutRecovery extends AdminRequest {}
+
+    /**
+     * Asks for a table's window. It is not {@link ReadOnly}, because its answer may wait for the
+     * archive.
+     */
+    @Tag(value = 40, since = FeatureLevel.RESTORES)
+    record DescribeRecovery(String accountId, String tableName) implements AboutRecovery, OfTable {}
+
+    /** A period of zero days disables point-in-time recovery. */
+    @Tag(value = 41, since = FeatureLevel.RESTORES)
+    record ChangeRecovery(String accountId, String tableName, int periodDays)
+            implements AboutRecovery, OfTable {}
+
+    /**
+     * Restores a table that has point-in-time recovery.
+     *
+     * @param source the table as the router has found it
+     * @param target as in {@link CreateTable}
+     * @param atMillis empty for the latest restorable time
+     */
+    @Tag(value = 42, since = FeatureLevel.RESTORES)
+    record RestoreTable(
+            TableIdentity source, TableDescriptor target, @Signed Optional<Long> atMillis)
+            implements AboutRecovery {
+        @Override
+        public List<String> tableNames() {
+            return List.of(source.name(), target.name());
+        }
+    }
+
+    /**
+     * Asks for the plan of an old cluster's archive.
+     *
+     * @param first the number of the page's first entry
+     * @param begin the keys of the entries that are to be restored now
+     */
+    @Tag(value = 60, since = FeatureLevel.RESTORES)
+    record RestoreCluster(ClusterRestore.Query query, int first, List<String> begin)
+            implements AdminRequest, OfNoTable {
+        public RestoreCluster {
+            begin = List.copyOf(begin);
+        }
+    }
+
+    /** A request about exports or imports. Its answer lists them. */
+    sealed interface AboutTransfers extends AdminRequest {}
+
+    /**
+     * @param table the source of an export, or the table that an import creates
+     */
+    @Tag(value = 70, since = FeatureLevel.RESTORES)
+    record StartTransfer(
+            TableDescriptor table, String region, Optional<String> clientToken, TransferSpec spec)
+            implements AboutTransfers {
+        @Override
+        public List<String> tableNames() {
+            return List.of(table.name());
+        }
+    }
+
+    /**
+     * Asks for an account's transfers, the newest first.
+     *
+     * @param name asks for one transfer only, also of a table that is gone
+     * @param beforeId only lower identifiers are listed
+     */
+    @Tag(value = 71, since = FeatureLevel.RESTORES)
+    record ListTransfers(
+            String accountId,
+            TransferSpec.Kind kind,
+            Optional<String> tableName,
+            Optional<String> name,
+            long beforeId,
+            int limit)
+            implements AboutTransfers, ReadOnly {
+        @Override
+        public List<String> tableNames() {
+            return tableName.stream().toList();
+        }
+    }
+
+    /** A request about backups. Its answer lists them, and is empty for one that is missing. */
+    @Tag(100)
+    sealed interface AboutBackups extends AdminRequest {}
+
+    @Tag(value = 1, since = FeatureLevel.RESTORES)
+    record CreateBackup(String accountId, String tableName, String name)
+            implements AboutBackups, OfTable {}
+
+    @Tag(value = 2, since = FeatureLevel.RESTORES)
+    record DescribeBackup(Backup.Key key) implements AboutBackups, ReadOnly, OfBackup {}
+
+    @Tag(value = 3, since = FeatureLevel.RESTORES)
+    record ListBackups(String accountId, BackupQuery query)
+            implements AboutBackups, ReadOnly, OfNoTable {}
+
+    @Tag(value = 4, since = FeatureLevel.RESTORES)
+    record DeleteBackup(Backup.Key key) implements AboutBackups, OfBackup {}
+
+    /** Its answer is the new table, unless the backup is missing. */
+    @Tag(value = 5, since = FeatureLevel.RESTORES)
+    record RestoreBackup(Backup.Key key, TableDescriptor target) implements AboutBackups {
+        @Override
+        public List<String> tableNames() {
+            return List.of(key.tableName(), target.name());
+        }
+    }
+
+    /**
+     * Carries an operator's call. The calls that are listed as {@link Transparent} are older than
+     * the tags of these records, and no call is added to them.
+     */
+    sealed interface Forwarded extends AdminRequest, OfNoTable {
+        ForwardedCall call();
+    }
+
+    @Tag(value = 140, since = FeatureLevel.FORWARDED_CALLS)
+    @Transparent({
+        ControlCall.ListEvents.class,
+        ArchiveCall.DescribeArchive.class,
+        GroupCall.DescribeHeat.class,
+        JobCall.ListJobs.class
+    })
+    record ForwardedRead(ForwardedCall call) implements Forwarded, ReadOnly {}
+
+    @Tag(value = 141, since = FeatureLevel.FORWARDED_CALLS)
+    @Transparent({
+        NodeCall.DrainNode.class,
+        NodeCall.RemoveNode.class,
+        NodeCall.ReplaceNode.class,
+        JobCall.RestoreArchivedTable.class,
+        JobCall.CancelJob.class
+    })
+    record ForwardedWrite(ForwardedCall call) implements Forwarded {}
+
+    /**
+     * Asks where an account has enabled Contributor Insights.
+     *
+     * @param after the {@link InsightsSummary#position} of the last entry that is known, or empty
+     */
+    @Tag(value = 91, since = FeatureLevel.THROTTLING)
+    record ListInsights(String accountId, String after, int limit)
+            implements AdminRequest, ReadOnly, OfNoTable {}
+
+    /** Answered by {@link AdminResponse.ThrottlingInForce}. */
+    @Tag(50)
+    sealed interface AboutThrottling extends AdminRequest, OfNoTable {}
+
+    @Tag(value = 0, since = FeatureLevel.THROTTLING)
+    record DescribeThrottling() implements AboutThrottling, ReadOnly {}
+
+    @Tag(value = 1, since = FeatureLevel.THROTTLING)
+    record ChangeThrottling(ThrottlingChange change) implements AboutThrottling {}
+
+    /** Asks for a stream, also of a table that is no more. */
+    @Tag(value = 9, since = FeatureLevel.STREAMS)
+    record DescribeStream(String accountId, StreamName stream)
+            implements AdminRequest, ReadOnly, OfStream {}
+
+    /** The same with only those partitions that some stream shards are of. */
+    @Tag(value = 19, since = FeatureLevel.PARTITIONS_APART)
+    record DescribeStreamShards(String accountId, StreamName stream, StreamShardChoice choice)
+            implements AdminRequest, ReadOnly, OfStream {}
+
+    /** A request about the tags or the resource-based policy of a stream. */
+    sealed interface AboutStreamResource extends AdminRequest, OfStream {
+        String accountId();
+    }
+
+    @Tag(value = 20, since = FeatureLevel.STREAM_RESOURCES)
+    record ListStreamTags(String accountId, StreamName stream)
+            implements AboutStreamResource, ReadOnly {}
+
+    @Tag(value = 21, since = FeatureLevel.STREAM_RESOURCES)
+    record ChangeStreamTags(String accountId, StreamName stream, TableChange.Tags change)
+            implements AboutStreamResource {}
+
+    @Tag(value = 22, since = FeatureLevel.STREAM_RESOURCES)
+    record DescribeStreamPolicy(String accountId, StreamName stream)
+            implements AboutStreamResource, ReadOnly {}
+
+    /** The members are those of {@link ChangePolicy}. */
+    @Tag(value = 23, since = FeatureLevel.STREAM_RESOURCES)
+    record ChangeStreamPolicy(
+            String accountId,
+            StreamName stream,
+            Optional<String> policy,
+            Optional<String> expectedRevisionId)
+            implements AboutStreamResource {}
+
+    /**
+     * Names streams in their order.
+     *
+     * @param tableName of one table only, where it is given
+     * @param startAfter the streams after this one
+     */
+    @Tag(value = 10, since = FeatureLevel.STREAMS)
+    record ListStreams(
+            String accountId,
+            Optional<String> tableName,
+            Optional<StreamName> startAfter,
+            @Signed int limit)
+            implements AdminRequest, ReadOnly, OfNoTable {}
+}

@@ -1,0 +1,326 @@
+package dev.stator.protocol.admission;
+
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message.PartitionAnswer;
+import dev.stator.protocol.messages.Message.PartitionCall;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of clients and jobs that wait for one shard. Each account is a flow of a {@link
+ * FairQueue}.
+ *
+ * <p>While several accounts use the shard, a call is charged the time that the shard took to begin
+ * it, and its {@link CallCost}. An account's gets, pages and writes then also have a <i>window</i>
+ * each: no more of them are begun while those that are not answered cost {@link #WINDOW_NANOS}. So
+ * calls wait here, where the order is fair, and not for the WAL or for a reader. An account that is
+ * alone has no window.
+ *
+ * <p>A call that has spent half of its time waiting is not begun. It would likely end after its
+ * deadline, with an outcome that the client cannot know.
+ */
+public final class ClientCalls {
+    /** The answer to a call for which the queue has no memory. */
+    public static final PartitionResponse TOO_BUSY =
+            new PartitionResponse.Unavailable("too many messages wait for the node");
+
+    /** All jobs together get this part of an account's share. */
+    public static final int JOBS_PART = 16;
+
+    /** About 600 small writes, six of the largest, eight full pages, or 4,000 gets. */
+    public static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** A call leaves its window after this time, so that a stalled partition stalls no others. */
+    static final long IN_WINDOW_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /** A longer time to begin a call is more likely a pause of the thread than the call's work. */
+    static final long MEASURED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** A call may wait for this part of the time that it has left. */
+    public static final int WAIT_PART = 2;
+
+    /**
+     * A call that is refused after a shorter wait has lost its time elsewhere, and may be retried.
+     */
+    private static final long SHORT_WAIT_MILLIS = 1_000;
+
+    /** What a call takes in memory besides its bytes on the wire. */
+    private static final int CALL_BYTES = 256;
+
+    private static final PartitionResponse OVERLOADED = new PartitionResponse.Overloaded();
+    private static final PartitionResponse TOO_LATE =
+            new PartitionResponse.Unavailable("the call waited too long for the node");
+
+    /**
+     * A call that has reached the node.
+     *
+     * @param wireBytes zero for a call from this process, whose router bounds its memory
+     */
+    public record Arrival(Envelope envelope, PartitionCall call, int wireBytes, long atNanos) {
+        /** Returns what it counts for in the bound on waiting calls. */
+        public long memoryBytes() {
+            long calls =
+                    call.request() instanceof PartitionRequest.WriteBatch(var writes)
+                            ? writes.size()
+                            : 1;
+            return wireBytes == 0 ? 0 : calls * CALL_BYTES + wireBytes;
+        }
+
+        /** Returns the answer that refuses it. */
+        public Envelope refusal(PartitionResponse response) {
+            return new Envelope(
+                    envelope.to(), envelope.from(), new PartitionAnswer(call.callId(), response));
+        }
+    }
+
+    /** The calls of one account and kind. Its other calls pass them while their window is full. */
+    private static final class Lane {
+        final Queue<Waiting> waiting = new ArrayDeque<>();
+
+        long windowNanos;
+
+        /**
+         * The least that a call takes of the window. No request tells how long its page will be.
+         */
+        long expectedNanos;
+
+        Lane(long expectedNanos) {
+            this.expectedNanos = expectedNanos;
+        }
+
+        /** Returns the number of the call that could begin now; the highest one if none could. */
+        long nextNumber() {
+            Waiting first = waiting.peek();
+            return first == null || windowNanos >= WINDOW_NANOS ? Long.MAX_VALUE : first.number();
+        }
+    }
+
+    private final class Account {
+        final FairQueue<Account>.Flow flow;
+        final Lane gets = new Lane(0);
+        final Lane pages = new Lane(WINDOW_NANOS / 8);
+        final Lane writes = new Lane(0);
+        int waiting;
+        long waitingBytes;
+
+        Account(long number) {
+            flow = queue.newFlow(this, number == Waiter.JOBS ? JOBS_PART : 1);
+        }
+
+        boolean isIdle() {
+            return waiting == 0 && gets.windowNanos + pages.windowNanos + writes.windowNanos == 0;
+        }
+
+        Lane laneOf(PartitionRequest<?> request) {
+            return switch (request) {
+                case PartitionRequest.Write _,
+                        PartitionRequest.WriteBatch _,
+                        PartitionRequest.Prepare _ ->
+                        writes;
+                case PartitionRequest.Range _,
+                        PartitionRequest.ReadItems _,
+                        PartitionRequest.ReadChanges _ ->
+                        pages;
+                default -> gets;
+            };
+        }
+
+        Lane nextLane() {
+            Lane reads = pages.nextNumber() < gets.nextNumber() ? pages : gets;
+            return reads.nextNumber() < writes.nextNumber() ? reads : writes;
+        }
+
+        void tellQueue() {
+            flow.setReady(nextLane().nextNumber() != Long.MAX_VALUE);
+        }
+    }
+
+    /**
+     * @param number rises in the order of arrival
+     */
+    private record Waiting(long number, Arrival arrival) {}
+
+    private record CallName(Address caller, long callId) {}
+
+    private record Begun(
+            Account account, Lane lane, long costNanos, long inWindowNanos, long atNanos) {
+        void leaveWindow() {
+            lane.windowNanos -= inWindowNanos;
+            account.tellQueue();
+        }
+    }
+
+    private final Shares memory;
+    private final Consumer<Envelope> sender;
+    private final FairQueue<Account> queue = new FairQueue<>();
+    private final TrackedAccounts<Account> accounts =
+            new TrackedAccounts<>(Account::new, Account::isIdle);
+    private final Company company = new Company();
+
+    /** The calls in the windows of all accounts; the oldest come first. */
+    private final SequencedMap<CallName, Begun> begun = new LinkedHashMap<>();
+
+    private @Nullable Account lastCharged;
+    private long arrivals;
+    private long waitingBytes;
+
+    /** How many accounts have calls waiting. */
+    private int holders;
+
+    private long refused;
+
+    /**
+     * @param bytesMax of the calls that wait; accounts share them by {@link Shares}
+     * @param sender takes the refusals
+     */
+    public ClientCalls(long bytesMax, Consumer<Envelope> sender) {
+        this.memory = new Shares(bytesMax);
+        this.sender = sender;
+    }
+
+    /** Queues a call that has a deadline, or refuses it for lack of memory. */
+    public void add(Arrival arrival) {
+        long number = arrival.call().waiter().account();
+        if (number != Waiter.PROBES) {
+            company.see(number, arrival.atNanos());
+        }
+        Account account = accounts.of(number);
+        // The last call that is taken may exceed the bound, so that no call is too large for it.
+        if (arrival.memoryBytes() > 0
+                && account.waiting > 0
+                && !memory.allow(waitingBytes, account.waitingBytes, holders)) {
+            sender.accept(arrival.refusal(TOO_BUSY));
+            return;
+        }
+        holders += account.waiting++ == 0 ? 1 : 0;
+        account.waitingBytes += arrival.memoryBytes();
+        waitingBytes += arrival.memoryBytes();
+        account.laneOf(arrival.call().request()).waiting.add(new Waiting(arrivals++, arrival));
+        account.tellQueue();
+    }
+
+    /** Whether {@link #next} has anything to do. */
+    public boolean hasWork() {
+        return queue.mayHaveNext();
+    }
+
+    /**
+     * Takes one call from the queue.
+     *
+     * @return the call for the shard, with the time that it has left; null if there is none, or if
+     *     it was refused
+     */
+    public @Nullable Envelope next(long nowNanos) {
+        lastCharged = null;
+        Account account = queue.next();
+        if (account == null) {
+            return null;
+        }
+        Envelope call = take(account, account.nextLane(), nowNanos);
+        account.tellQueue();
+        return call;
+    }
+
+    private @Nullable Envelope take(Account account, Lane lane, long nowNanos) {
+        Arrival arrival = lane.waiting.remove().arrival();
+        holders -= --account.waiting == 0 ? 1 : 0;
+        account.waitingBytes -= arrival.memoryBytes();
+        waitingBytes -= arrival.memoryBytes();
+        long waitedNanos = nowNanos - arrival.atNanos();
+        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(waitedNanos);
+        if (waitedMillis * WAIT_PART > arrival.call().timeLeftMillis()) {
+            refused++;
+            sender.accept(
+                    arrival.refusal(waitedMillis > SHORT_WAIT_MILLIS ? OVERLOADED : TOO_LATE));
+            return null;
+        }
+        if (company.isShared()) {
+            charge(account, lane, arrival, nowNanos);
+        }
+        return waitedMillis <= 0 ? arrival.envelope() : afterWait(arrival, (int) waitedMillis);
+    }
+
+    private static Envelope afterWait(Arrival arrival, int waitedMillis) {
+        Waiter waiter = arrival.call().waiter();
+        Waiter later = new Waiter(waiter.account(), waiter.timeLeftMillis() - waitedMillis);
+        return new Envelope(
+                arrival.envelope().from(), arrival.envelope().to(), arrival.call().with(later));
+    }
+
+    private void charge(Account account, Lane lane, Arrival arrival, long nowNanos) {
+        long costNanos = CallCost.of(arrival.call().request(), arrival.wireBytes());
+        CallName name = new CallName(arrival.envelope().from(), arrival.call().callId());
+        // A read that waits for a record does no work meanwhile.
+        boolean waits =
+                arrival.call().request() instanceof PartitionRequest.ReadChanges read
+                        && read.waits();
+        Begun call =
+                new Begun(
+                        account,
+                        lane,
+                        costNanos,
+                        waits ? 0 : Math.max(costNanos, lane.expectedNanos),
+                        nowNanos);
+        if (begun.putIfAbsent(name, call) == null) {
+            lane.windowNanos += call.inWindowNanos();
+        }
+        account.flow.charge(costNanos);
+        lastCharged = account;
+    }
+
+    /** Whether {@link #took} is wanted for the call that {@link #next} has just returned. */
+    public boolean measures() {
+        return lastCharged != null;
+    }
+
+    /** The shard took this time to begin the call that {@link #next} has just returned. */
+    public void took(long nanos) {
+        if (lastCharged != null) {
+            lastCharged.flow.charge(Math.clamp(nanos, 0, MEASURED_NANOS_MAX));
+        }
+    }
+
+    /** The shard sends a message, which may be the answer to a call. */
+    public void leaving(Envelope envelope) {
+        if (begun.isEmpty() || !(envelope.message() instanceof PartitionAnswer answer)) {
+            return;
+        }
+        Begun call = begun.remove(new CallName(envelope.to(), answer.callId()));
+        if (call != null) {
+            long costNanos = CallCost.of(answer.response());
+            call.account().flow.charge(Math.max(0, costNanos - call.costNanos()));
+            Lane lane = call.lane();
+            if (lane.equals(call.account().pages) && costNanos > 0) {
+                // A long page counts at once, and is forgotten slowly.
+                lane.expectedNanos = Math.max(costNanos, lane.expectedNanos / 8 * 7);
+            }
+            call.leaveWindow();
+        }
+    }
+
+    /** Lets time pass. */
+    public void onTick(long nowNanos) {
+        while (!begun.isEmpty()
+                && nowNanos - begun.firstEntry().getValue().atNanos() >= IN_WINDOW_NANOS_MAX) {
+            begun.pollFirstEntry().getValue().leaveWindow();
+        }
+    }
+
+    public long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** Returns how many calls were refused or dropped for their waiting time. */
+    public long refused() {
+        return refused;
+    }
+}

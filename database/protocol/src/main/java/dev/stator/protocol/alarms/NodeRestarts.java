@@ -1,0 +1,55 @@
+package dev.stator.protocol.alarms;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells the restart of a node from a node that comes and goes. A node counts as restarting if it is
+ * unheard for the first time lately, and for less than the waiting time of NodeUnheard.
+ */
+final class NodeRestarts {
+    /** A node that is unheard again within this time comes and goes. */
+    private static final long LATELY_MILLIS = 90_000;
+
+    /** A process that starts hears no other node at first, which says nothing about those. */
+    private static final long START_MILLIS = 10_000;
+
+    private static final long RESTART_MILLIS_MAX =
+            TimeUnit.SECONDS.toMillis(AlarmKind.NODE_UNHEARD.holdSeconds());
+
+    private record Absence(long sinceMillis, boolean isFirst) {}
+
+    private final Map<String, Absence> absences = new LinkedHashMap<>();
+    private final Map<String, Long> lastUnheardMillis = new LinkedHashMap<>();
+    private OptionalLong startMillis = OptionalLong.empty();
+
+    /** Takes the names of all nodes that are unheard now. */
+    void update(List<String> unheard, long nowMillis) {
+        startMillis = OptionalLong.of(startMillis.orElse(nowMillis));
+        absences.keySet().retainAll(unheard);
+        lastUnheardMillis.values().removeIf(millis -> nowMillis - millis > LATELY_MILLIS);
+        for (String node : unheard) {
+            Absence absence =
+                    absences.computeIfAbsent(
+                            node,
+                            _ -> new Absence(nowMillis, !lastUnheardMillis.containsKey(node)));
+            if (absence.sinceMillis - startMillis.getAsLong() >= START_MILLIS) {
+                lastUnheardMillis.put(node, nowMillis);
+            }
+        }
+    }
+
+    boolean isAnyUnderWay(long nowMillis) {
+        return absences.values().stream()
+                .anyMatch(
+                        each -> each.isFirst && nowMillis - each.sinceMillis < RESTART_MILLIS_MAX);
+    }
+
+    /** Returns whether the restart of a node has begun with the latest update. */
+    boolean begins(String node, long nowMillis) {
+        return new Absence(nowMillis, true).equals(absences.get(node));
+    }
+}

@@ -1,0 +1,94 @@
+package dev.stator.protocol.archive;
+
+import dev.stator.generator.Tail;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.replication.GroupId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What auto-admin wants of one storage node's spool. It repeats the orders about once a second, and
+ * each replaces the one before. A node keeps the choice of tables across its restarts.
+ *
+ * @param epoch the epoch that readers of the archive use, or zero while none is confirmed
+ * @param spoolsAll whether every table is archived, whatever {@code tables} says
+ * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}.
+ *     See {@link #TABLES_MAX}
+ * @param bases the bases that this node is to take; one that is no longer named may be given up
+ * @param demand each change to a value other than zero asks the node for the marks of the {@link
+ *     #demanded} tables and for an upload, at once
+ */
+public record ArchiveOrders(
+        long epoch,
+        boolean spoolsAll,
+        List<TableId> tables,
+        List<Base> bases,
+        long demand,
+        @Tail(since = FeatureLevel.HELD_COPIES) Optional<Detail> detail) {
+    /** How many bases one node is asked for at a time. */
+    public static final int BASES_MAX = 64;
+
+    /** Where all tables are archived, orders name only so many, the newest. */
+    public static final int TABLES_MAX = 128;
+
+    /** A demand for more tables is one for all. */
+    public static final int DEMANDED_MAX = 1_024;
+
+    public static final ArchiveOrders NONE = new ArchiveOrders(0, false, List.of(), List.of(), 0);
+
+    public ArchiveOrders {
+        tables = List.copyOf(tables);
+        bases = List.copyOf(bases);
+    }
+
+    public ArchiveOrders(
+            long epoch, boolean spoolsAll, List<TableId> tables, List<Base> bases, long demand) {
+        this(epoch, spoolsAll, tables, bases, demand, Optional.empty());
+    }
+
+    /** Returns whether a table is too old to be named, even if it is archived. */
+    public boolean omits(TableId table) {
+        return spoolsAll && tables.size() == TABLES_MAX && table.compareTo(tables.getFirst()) < 0;
+    }
+
+    /**
+     * Returns empty if the node is to upload every entry. Otherwise it may hold back those of
+     * groups that it does not lead, and this answers its last {@link ArchiveReport#heldGroups}.
+     */
+    public Optional<Folded> folded() {
+        return detail.flatMap(Detail::folded);
+    }
+
+    /** Returns the tables whose marks the demand asks for. None stands for all. */
+    public List<TableId> demanded() {
+        return detail.map(Detail::demanded).orElse(List.of());
+    }
+
+    /** See {@link ArchiveOrders#folded} and {@link ArchiveOrders#demanded}. */
+    public record Detail(Optional<Folded> folded, List<TableId> demanded) {
+        public Detail {
+            demanded = List.copyOf(demanded);
+        }
+    }
+
+    /** How far a published manifest of the epoch has the logs of some groups. */
+    public record Folded(List<Reached> groups) {
+        public Folded {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /** The archivist has no use for any further copy of an entry up to this LSN. */
+    public record Reached(GroupId group, long lsn) {
+        /** In the place of an LSN: the group waits at a hole, so its copies are wanted now. */
+        public static final long HOLE = -1;
+    }
+
+    /**
+     * Asks for a base of the node's replica.
+     *
+     * @param number tells orders apart: a run of a node takes one base for each group and number
+     */
+    public record Base(GroupId group, long number) {}
+}

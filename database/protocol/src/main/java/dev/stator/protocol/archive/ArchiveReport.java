@@ -1,0 +1,92 @@
+package dev.stator.protocol.archive;
+
+import dev.stator.generator.Fixed;
+import dev.stator.generator.Tail;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.replication.GroupId;
+import java.util.List;
+
+/**
+ * What a storage node tells auto-admin of its spool, in answer to {@link ArchiveOrders}.
+ *
+ * @param uploads the log objects that the node's directory vouches for, by run, the oldest run
+ *     first. A sequence is reported only once the directory has recorded it durably, since a report
+ *     that falls behind an earlier one shows a directory that was put back
+ * @param demandServed the last {@link ArchiveOrders#demand} whose marks and entries are among the
+ *     uploads, or zero
+ * @param basesUnderWay the groups whose ordered base is not uploaded to its end yet
+ * @param doubts what the node's scrub asks of the archive
+ * @param heldGroups the groups of which the node holds entries back; beyond {@link #HELD_MAX} they
+ *     take turns
+ */
+public record ArchiveReport(
+        List<Uploaded> uploads,
+        long demandServed,
+        List<GroupId> basesUnderWay,
+        Spool spool,
+        Doubts doubts,
+        @Tail(since = FeatureLevel.HELD_COPIES) List<GroupId> heldGroups) {
+    /** How many runs a report names at most. */
+    public static final int RUNS_MAX = 64;
+
+    public static final int HELD_MAX = 512;
+
+    public static final ArchiveReport NONE =
+            new ArchiveReport(List.of(), 0, List.of(), Spool.EMPTY, Doubts.NONE);
+
+    public ArchiveReport {
+        uploads = List.copyOf(uploads);
+        basesUnderWay = List.copyOf(basesUnderWay);
+        heldGroups = List.copyOf(heldGroups);
+    }
+
+    public ArchiveReport(
+            List<Uploaded> uploads,
+            long demandServed,
+            List<GroupId> basesUnderWay,
+            Spool spool,
+            Doubts doubts) {
+        this(uploads, demandServed, basesUnderWay, spool, doubts, List.of());
+    }
+
+    public ArchiveReport with(Doubts others) {
+        return new ArchiveReport(uploads, demandServed, basesUnderWay, spool, others, heldGroups);
+    }
+
+    /**
+     * The log objects of one run of a node, which are numbered from 1 on without a hole.
+     *
+     * @param run the random name of the run
+     * @param sequence the highest number, or zero if the run has no object
+     */
+    public record Uploaded(@Fixed long run, long sequence) {}
+
+    /**
+     * The state of the spool, for operators.
+     *
+     * @param bytes what waits for an upload
+     * @param ageMillis for how long the oldest of it has waited
+     * @param lostBytes what has given way to the spool's bound in this run of the node
+     * @param lastError why the last upload failed; empty if it succeeded
+     */
+    public record Spool(long bytes, long ageMillis, long lostBytes, String lastError) {
+        public static final Spool EMPTY = new Spool(0, 0, 0, "");
+    }
+
+    /**
+     * What a node's scrub asks of the archive.
+     *
+     * @param uploadsWanted each change to a value other than zero makes all nodes upload at once
+     * @param contradictions repeated until the archive has a later base of the group
+     */
+    public record Doubts(long uploadsWanted, List<Contradiction> contradictions) {
+        public static final Doubts NONE = new Doubts(0, List.of());
+
+        public Doubts {
+            contradictions = List.copyOf(contradictions);
+        }
+    }
+
+    /** The archive's copy of a group differs at this LSN from replicas that agree. */
+    public record Contradiction(GroupId group, long lsn) {}
+}

@@ -1,0 +1,286 @@
+package dev.stator.protocol.archive;
+
+import dev.stator.generator.Tag;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveReport.Uploaded;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the archivist tells auto-admin. Windows and folded objects are those of a published
+ * manifest.
+ *
+ * @param epoch of the assignment that this answers
+ * @param token of the assignment that this answers
+ * @param lastError why the last request to the object store failed, or why the epoch is foreign;
+ *     empty if all is well
+ * @param windows one for each table that has a restorable moment, in the order of the tables
+ * @param findings the most recent ones, at most {@link #FINDINGS_MAX}, the oldest first
+ * @param wantedBases the groups that have no whole chain, in order
+ * @param moments is not sent to other nodes
+ */
+public record ArchiveStatus(
+        long epoch,
+        long token,
+        State state,
+        String lastError,
+        Manifest manifest,
+        List<Window> windows,
+        List<Finding> findings,
+        List<GroupId> wantedBases,
+        Check check,
+        ArchivedMoments moments) {
+    public static final int FINDINGS_MAX = 100;
+
+    public ArchiveStatus(
+            long epoch,
+            long token,
+            State state,
+            String lastError,
+            Manifest manifest,
+            List<Window> windows,
+            List<Finding> findings,
+            List<GroupId> wantedBases,
+            Check check) {
+        this(
+                epoch,
+                token,
+                state,
+                lastError,
+                manifest,
+                windows,
+                findings,
+                wantedBases,
+                check,
+                ArchivedMoments.NONE);
+    }
+
+    public ArchiveStatus {
+        windows = List.copyOf(windows);
+        findings = List.copyOf(findings);
+        wantedBases = List.copyOf(wantedBases);
+    }
+
+    /** Returns the status of an archivist that knows nothing of the epoch's contents. */
+    public static ArchiveStatus without(long epoch, long token, State state, String lastError) {
+        return new ArchiveStatus(
+                epoch,
+                token,
+                state,
+                lastError,
+                Manifest.NONE,
+                List.of(),
+                List.of(),
+                List.of(),
+                Check.NONE);
+    }
+
+    public Optional<Window> windowOf(TableId table) {
+        int index =
+                Collections.binarySearch(
+                        windows,
+                        new Window(table, 0, 0, List.of()),
+                        Comparator.comparing(Window::table));
+        return index < 0 ? Optional.empty() : Optional.of(windows.get(index));
+    }
+
+    public boolean wantsBase(GroupId group) {
+        return Collections.binarySearch(wantedBases, group) >= 0;
+    }
+
+    /** Returns this status with one more finding, as its first. */
+    public ArchiveStatus with(Finding finding) {
+        List<Finding> all = new ArrayList<>(findings);
+        if (all.size() >= FINDINGS_MAX) {
+            all.removeFirst();
+        }
+        all.addFirst(finding);
+        return new ArchiveStatus(
+                epoch,
+                token,
+                state,
+                lastError,
+                manifest,
+                windows,
+                all,
+                wantedBases,
+                check,
+                moments);
+    }
+
+    public ArchiveStatus withoutWindows(String error) {
+        return new ArchiveStatus(
+                epoch,
+                token,
+                state,
+                error,
+                manifest,
+                List.of(),
+                findings,
+                wantedBases.subList(0, Math.min(wantedBases.size(), ArchiveCall.WANTED_BASES_MAX)),
+                check);
+    }
+
+    /** Where the archivist stands with its epoch. */
+    public enum State {
+        /** It has not read the epoch's latest manifest yet. */
+        @Tag(0)
+        OPENING,
+        /** The epoch has no manifest, or its latest has a known token. */
+        @Tag(1)
+        OPEN,
+        /** The latest manifest has an unknown token, or cannot be used. The archivist rests. */
+        @Tag(2)
+        FOREIGN
+    }
+
+    /**
+     * The latest manifest.
+     *
+     * @param number zero if the epoch has none
+     * @param storedBytes the size of its layers
+     */
+    public record Manifest(
+            long number, long publishedMillis, long layers, long storedBytes, List<Folded> folded) {
+        public static final Manifest NONE = new Manifest(0, 0, 0, 0, List.of());
+
+        public Manifest {
+            folded = List.copyOf(folded);
+        }
+
+        private List<Uploaded> runsOf(NodeId node) {
+            return folded.stream()
+                    .filter(each -> each.node().equals(node))
+                    .findFirst()
+                    .map(Folded::runs)
+                    .orElse(List.of());
+        }
+
+        /** Returns whether the last of these log objects of a node is done with. */
+        public boolean hasFolded(NodeId node, List<Uploaded> uploads) {
+            List<Uploaded> runs = runsOf(node);
+            return uploads.reversed().stream()
+                    .filter(last -> last.sequence() > 0)
+                    .limit(1)
+                    .allMatch(last -> sequenceOf(last.run(), runs).orElse(0L) >= last.sequence());
+        }
+
+        /**
+         * Returns whether a node has gone on beyond what a report of it says: in a run that the
+         * report names, or in the run after one. A report that knows none of the runs proves
+         * nothing, since an empty directory may have taken the node's place.
+         */
+        public boolean isAheadOf(NodeId node, List<Uploaded> reported) {
+            boolean knowsEarlier = false;
+            for (Uploaded run : runsOf(node)) {
+                Optional<Long> sequence = sequenceOf(run.run(), reported);
+                if (run.sequence() > sequence.orElse(knowsEarlier ? 0 : Long.MAX_VALUE)) {
+                    return true;
+                }
+                knowsEarlier |= sequence.isPresent();
+            }
+            return false;
+        }
+
+        private static Optional<Long> sequenceOf(long run, List<Uploaded> runs) {
+            return runs.stream()
+                    .filter(each -> each.run() == run)
+                    .findFirst()
+                    .map(Uploaded::sequence);
+        }
+    }
+
+    /** The log objects of one node that are done with, by run, in the order of its reports. */
+    public record Folded(NodeId node, List<Uploaded> runs) {
+        public Folded {
+            runs = List.copyOf(runs);
+        }
+    }
+
+    /**
+     * The moments to which a table can be restored: from the earliest to the latest, both included,
+     * but for the gaps.
+     */
+    public record Window(TableId table, long earliestMicros, long latestMicros, List<Gap> gaps) {
+        public Window {
+            gaps = List.copyOf(gaps);
+        }
+
+        public boolean contains(long micros) {
+            return earliestMicros <= micros
+                    && micros <= latestMicros
+                    && gaps.stream().noneMatch(gap -> gap.contains(micros));
+        }
+    }
+
+    /**
+     * Moments that cannot be restored.
+     *
+     * @param fromMicros the first of them
+     * @param toMicros the first that can be restored again, or {@link #OPEN} until a base ends it
+     */
+    public record Gap(long fromMicros, long toMicros) {
+        public static final long OPEN = Long.MAX_VALUE;
+
+        public boolean contains(long micros) {
+            return fromMicros <= micros && micros < toMicros;
+        }
+    }
+
+    /**
+     * Something that is wrong with the archive.
+     *
+     * @param group empty where the finding is not about one group
+     * @param detail a sentence for operators that names the object or the LSNs
+     * @param isOpen whether a base that ends it is still wanted
+     */
+    public record Finding(
+            Kind kind, long foundMillis, Optional<GroupId> group, String detail, boolean isOpen) {
+        public enum Kind {
+            /** No replica has uploaded some entries of a group. */
+            @Tag(0)
+            HOLE,
+            /** Two replicas have uploaded different entries for one LSN. */
+            @Tag(1)
+            COPIES_DIFFER,
+            /** The object store lacks an object. */
+            @Tag(2)
+            OBJECT_MISSING,
+            /** An object fails its checks, or does not belong where it lies. */
+            @Tag(3)
+            OBJECT_ALTERED,
+            /** The scrub has found that the archive differs from replicas that agree. */
+            @Tag(4)
+            CONTRADICTED,
+            /** A table does not fit into the archive's bound of size, and is given up. */
+            @Tag(5)
+            TOO_LARGE,
+            /** The object store does not do what the archive relies on. No manifest holds this. */
+            @Tag(value = 8, since = FeatureLevel.MANIFESTS_2)
+            STORE_UNFIT,
+            /** A wall clock was wrong, so the times of some writes are uncertain. */
+            @Tag(6)
+            LATE_WRITE,
+            /** A copy of the cluster has an epoch in the same folder. It is never open. */
+            @Tag(value = 7, since = FeatureLevel.MANIFESTS_2)
+            COPY
+        }
+    }
+
+    /**
+     * The check that reads every object of the manifest.
+     *
+     * @param checkedMillis when the last whole check began, or zero if none has ended
+     * @param demandServed the last demand for a check after which a whole one has run, or zero
+     */
+    public record Check(long checkedMillis, long demandServed) {
+        public static final Check NONE = new Check(0, 0);
+    }
+}

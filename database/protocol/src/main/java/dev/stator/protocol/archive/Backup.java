@@ -1,0 +1,182 @@
+package dev.stator.protocol.archive;
+
+import dev.stator.generator.Signed;
+import dev.stator.generator.Tag;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableSchema;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.tables.Contents;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The record of a backup. Its items are those of one moment in the archive, which a pin keeps.
+ *
+ * @param id the last part of its ARN. Identifiers sort by the time of creation
+ * @param table as it was at the call, without partitions and tags
+ * @param contents what was last counted in the table
+ * @param createdMillis when it was asked for, or its table was deleted
+ */
+public record Backup(
+        String id,
+        String name,
+        Type type,
+        TableDescriptor table,
+        Contents contents,
+        @Signed long createdMillis,
+        State state) {
+    /** As long as DynamoDB keeps the backup of a deleted table. */
+    private static final long SYSTEM_KEPT_MILLIS = TimeUnit.DAYS.toMillis(35);
+
+    /** Who has made it, with the names of the API. */
+    public enum Type {
+        @Tag(0)
+        USER,
+        @Tag(1)
+        SYSTEM
+    }
+
+    /** How far it has come. */
+    public sealed interface State {}
+
+    /**
+     * It is not restorable yet.
+     *
+     * @param moment empty until the archive has all that was acknowledged before the call
+     */
+    @Tag(1)
+    public record Creating(Optional<TableMoment> moment) implements State {}
+
+    /** The archive has the table at the moment, and this record. */
+    @Tag(2)
+    public record Available(TableMoment moment) implements State {}
+
+    /** It will never be available. The record stays for a while, to tell the reason. */
+    @Tag(3)
+    public record Failed(String reason) implements State {}
+
+    /**
+     * The archive did not give all its items at the last check. It keeps its pin, and is available
+     * again once they read well.
+     *
+     * @param moment empty if the archive has no moment of a deleted table
+     */
+    @Tag(value = 4, since = FeatureLevel.LOSSES)
+    public record Lost(Optional<TableMoment> moment, String cause) implements State {}
+
+    /** An operator has accepted its loss. The record stays for a while, to tell its owner. */
+    @Tag(value = 5, since = FeatureLevel.LOSSES)
+    public record GivenUp(String cause, @Signed long sinceMillis) implements State {}
+
+    /** The parts of a backup's ARN. */
+    public record Key(String accountId, String tableName, String id) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::accountId)
+                        .thenComparing(Key::id)
+                        .thenComparing(Key::tableName);
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+
+        /** Returns the key as one text, which no table's key equals. */
+        public String path() {
+            return accountId + "/" + tableName + "/backup/" + id;
+        }
+    }
+
+    /** Returns an identifier in the service's form. That of a system backup has the number zero. */
+    public static String idOf(long createdMillis, int number) {
+        return String.format(Locale.ROOT, "%014d-%08x", createdMillis, number);
+    }
+
+    public Key key() {
+        return new Key(table.accountId(), table.name(), id);
+    }
+
+    public Optional<TableMoment> moment() {
+        return switch (state) {
+            case Creating creating -> creating.moment();
+            case Available available -> Optional.of(available.moment());
+            case Lost lost -> lost.moment();
+            case Failed _, GivenUp _ -> Optional.empty();
+        };
+    }
+
+    public boolean isCreating() {
+        return state instanceof Creating;
+    }
+
+    public boolean hasFailed() {
+        return state instanceof Failed;
+    }
+
+    public boolean isAvailable() {
+        return state instanceof Available;
+    }
+
+    public boolean isLost() {
+        return state instanceof Lost;
+    }
+
+    /** Returns whether only the record is left. */
+    public boolean isGone() {
+        return state instanceof Failed || state instanceof GivenUp;
+    }
+
+    /** Returns whether it is a system backup that may lack the last writes of its table. */
+    public boolean isShort() {
+        return reachedMillis() < createdMillis;
+    }
+
+    /** Returns the time up to which it has all writes. Clients see that as its time of creation. */
+    public long reachedMillis() {
+        return moment().filter(_ -> type == Type.SYSTEM)
+                .map(known ->
+                        Math.min(createdMillis, TimeUnit.MICROSECONDS.toMillis(known.atMicros())))
+                .orElse(createdMillis);
+    }
+
+    /** Returns what a short backup lacks, for people. */
+    public Optional<String> shortfall() {
+        return isShort()
+                ? Optional.of(
+                        "it is short, and may lack the writes between %s and the table's deletion at %s"
+                                .formatted(
+                                        Instant.ofEpochMilli(reachedMillis()),
+                                        Instant.ofEpochMilli(createdMillis)))
+                : Optional.empty();
+    }
+
+    public OptionalLong expiryMillis() {
+        return type == Type.SYSTEM
+                ? OptionalLong.of(createdMillis + SYSTEM_KEPT_MILLIS)
+                : OptionalLong.empty();
+    }
+
+    public Backup createdAt(long millis) {
+        return new Backup(id, name, type, table, contents, millis, state);
+    }
+
+    public Backup in(State next) {
+        return new Backup(id, name, type, table, contents, createdMillis, next);
+    }
+
+    /** Returns the record without the table's indexes, which lists do not show. */
+    public Backup summary() {
+        return new Backup(
+                id,
+                name,
+                type,
+                table.withSchema(TableSchema.of(table.key())),
+                contents,
+                createdMillis,
+                state);
+    }
+}

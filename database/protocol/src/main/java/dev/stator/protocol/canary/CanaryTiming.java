@@ -1,0 +1,36 @@
+package dev.stator.protocol.canary;
+
+import java.util.concurrent.TimeUnit;
+
+/** The times of canaries. All follow from how often a node tells of its presence. */
+public record CanaryTiming(long presenceNanos) {
+    public static final CanaryTiming DEFAULT = new CanaryTiming(TimeUnit.SECONDS.toNanos(2));
+
+    /** A canary probes about this many endpoints in five seconds, however large the cluster. */
+    private static final int NODES_PER_STEP = 10;
+
+    /** Returns the time between two probes of one endpoint. */
+    public long probeNanos(int nodes) {
+        return presenceNanos * 5 / 2 * Math.ceilDiv(Math.max(1, nodes), NODES_PER_STEP);
+    }
+
+    /** A probe says nothing once it is older. */
+    long freshNanos(int nodes) {
+        return 6 * probeNanos(nodes);
+    }
+
+    /** A node counts as heard for this long after a presence. */
+    long heardNanos() {
+        return presenceNanos * 7 / 2;
+    }
+
+    /** An objection holds for this long after the presence that it answers was sent. */
+    long objectionNanos() {
+        return 5 * presenceNanos;
+    }
+
+    /** A voter objects to no other zone for this long. The excess covers the drift of clocks. */
+    long holdNanos() {
+        return objectionNanos() * 3 / 2;
+    }
+}

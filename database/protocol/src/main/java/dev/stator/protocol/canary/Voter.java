@@ -1,0 +1,66 @@
+package dev.stator.protocol.canary;
+
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.replication.NodeId;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides whether a zone's canary objects to a node. It does if all of this holds:
+ *
+ * <ul>
+ *   <li>The node has passed before, and fails now.
+ *   <li>Every node of the other zones is heard, and each of their routers has passed meanwhile.
+ *   <li>No objection of this voter to another zone can still hold. A new voter assumes one.
+ * </ul>
+ */
+final class Voter {
+    private final CanaryTiming timing;
+
+    /** The zone of the last objection; empty if a predecessor may have made it. */
+    private Optional<String> heldZone = Optional.empty();
+
+    private long heldSinceNanos;
+
+    Voter(CanaryTiming timing, long nowNanos) {
+        this.timing = timing;
+        heldSinceNanos = nowNanos;
+    }
+
+    /** Returns the problem if the voter objects. The objection counts as sent. */
+    Optional<String> objection(
+            ClusterNode node, Zones zones, Map<NodeId, Watched> watched, long nowNanos) {
+        Watched suspect = watched.get(node.node());
+        long freshSinceNanos = nowNanos - timing.freshNanos(zones.size());
+        if (suspect == null
+                || suspect.failure().isEmpty()
+                || !suspect.hasPassed()
+                || !suspect.wasProbedSince(freshSinceNanos)
+                || !isFreeFor(node.zone(), nowNanos)) {
+            return Optional.empty();
+        }
+        for (ClusterNode other : zones.nodes()) {
+            if (other.zone().equals(node.zone()) || other.leaves()) {
+                continue;
+            }
+            Watched known = watched.get(other.node());
+            if (known == null || !known.isHeard(nowNanos)) {
+                return Optional.empty();
+            }
+            if (other.has(NodeRole.ROUTER)
+                    && !(known.passesSince(suspect.failsSinceNanos())
+                            && known.passesSince(freshSinceNanos))) {
+                return Optional.empty();
+            }
+        }
+        heldZone = Optional.of(node.zone());
+        heldSinceNanos = nowNanos;
+        return suspect.failure();
+    }
+
+    private boolean isFreeFor(String zone, long nowNanos) {
+        return heldZone.equals(Optional.of(zone))
+                || nowNanos - heldSinceNanos >= timing.holdNanos();
+    }
+}

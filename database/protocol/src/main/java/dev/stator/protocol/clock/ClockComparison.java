@@ -1,0 +1,122 @@
+package dev.stator.protocol.clock;
+
+import dev.stator.protocol.clock.ClockMajority.Bounds;
+import dev.stator.replication.NodeId;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * Compares a node's wall clock with those of the others. Each node sends its reading to each other
+ * one, which answers how far that was ahead of its own clock.
+ *
+ * <p>A reading that is held up on its way looks late. So another node's reading proves only a lower
+ * bound for its clock, and its answer only an upper bound. No delay makes a right clock wrong. Each
+ * proof also limits the earlier ones of the other kind, so a jump counts with the next message.
+ */
+public final class ClockComparison {
+    public static final long SEND_EVERY_MILLIS = 2_000;
+
+    /** Of so many readings, and of so many answers, the one counts that was held up least. */
+    private static final int PROOFS = 5;
+
+    private static final long FORGOTTEN_MILLIS = 15_000;
+
+    private final Map<NodeId, Peer> peers = new TreeMap<>();
+
+    /** This node's wall clock less its monotonic clock, at the last reading for each node. */
+    private final Map<NodeId, Long> sentOffsets = new TreeMap<>();
+
+    /** The last lower bounds of some value. */
+    private static final class Proofs {
+        private final long[] millis = new long[PROOFS];
+        private long count;
+
+        void add(long bound) {
+            millis[(int) (count++ % PROOFS)] = bound;
+        }
+
+        void limitTo(long bound) {
+            Arrays.setAll(millis, i -> Math.min(millis[i], bound));
+        }
+
+        long best() {
+            return Arrays.stream(millis, 0, (int) Math.min(count, PROOFS))
+                    .max()
+                    .orElse(-Long.MAX_VALUE);
+        }
+    }
+
+    /** How far another node's wall clock is above this node's monotonic clock, and below it. */
+    private static final class Peer {
+        private final Proofs above = new Proofs();
+        private final Proofs below = new Proofs();
+        private long heardMillis;
+
+        long lowest() {
+            return above.best();
+        }
+
+        long negatedHighest() {
+            boolean neverAnswers = below.count == 0 && above.count >= PROOFS; // An early release.
+            return neverAnswers ? -above.best() : below.best();
+        }
+    }
+
+    /**
+     * Notes the reading that this node sends to another.
+     *
+     * @param monotonicMillis read before the wall clock
+     */
+    public void sent(NodeId to, long wallMillis, long monotonicMillis) {
+        sentOffsets.put(to, wallMillis - monotonicMillis);
+    }
+
+    /** Takes another node's reading. */
+    public void heard(NodeId from, long itsMillis, long monotonicMillis) {
+        Peer peer = peerOf(from, monotonicMillis);
+        peer.above.add(itsMillis - monotonicMillis);
+        peer.below.limitTo(monotonicMillis - itsMillis);
+    }
+
+    /** Takes how far the last reading of this node was ahead of another's clock. */
+    public void answered(NodeId from, long aheadMillis, long monotonicMillis) {
+        Long sent = sentOffsets.get(from);
+        if (sent != null) {
+            Peer peer = peerOf(from, monotonicMillis);
+            peer.below.add(aheadMillis - sent);
+            peer.above.limitTo(sent - aheadMillis);
+        }
+    }
+
+    private Peer peerOf(NodeId node, long monotonicMillis) {
+        peers.values().removeIf(peer -> monotonicMillis - peer.heardMillis >= FORGOTTEN_MILLIS);
+        Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
+        peer.heardMillis = monotonicMillis;
+        return peer;
+    }
+
+    /** Returns what holds after the last message. */
+    public ClockMajority majority(long wallMillis, long monotonicMillis) {
+        int clocks = peers.size() + 1;
+        Bounds most = boundsOf(clocks / 2 + 1);
+        return new ClockMajority(
+                most,
+                boundsOf((clocks + 1) / 2),
+                monotonicMillis + FORGOTTEN_MILLIS,
+                most.offMillis(wallMillis, monotonicMillis));
+    }
+
+    private Bounds boundsOf(int count) {
+        return count > peers.size()
+                ? Bounds.NONE
+                : new Bounds(
+                        provedFor(count, Peer::lowest), -provedFor(count, Peer::negatedHighest));
+    }
+
+    /** Returns the highest bound that holds for so many of the other nodes. */
+    private long provedFor(int count, ToLongFunction<Peer> bound) {
+        return peers.values().stream().mapToLong(bound).sorted().toArray()[peers.size() - count];
+    }
+}

@@ -1,0 +1,125 @@
+package dev.stator.protocol.clock;
+
+import static dev.stator.protocol.format.Dating.TOLERANCE_MICROS;
+
+import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.Dating.Doubt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The uncertain interval of one shard, which its leaders add to their entries and marks. It covers
+ * a recent jump of the wall clock against the monotonic clock, and a present difference from half
+ * of all clocks. The shard cannot know which clock is right, so the interval suits either.
+ *
+ * <p>A jump is a difference between two readings by leaders. So a clock that goes wrong and is
+ * corrected between two readings leaves no interval. A first jump counts as of its reading, since
+ * the entry that is made then may have a wrong time. A further one may be the correction, and
+ * counts as of the last step that {@link #watch} has seen.
+ */
+public final class ClockJumps {
+    /** Several marks tell of a jump, since no other node has a copy of a mark. */
+    private static final long MEMORY_MICROS = TimeUnit.MINUTES.toMicros(5);
+
+    /** A reading of both clocks that takes longer was interrupted. */
+    private static final long READING_MICROS_MAX = TOLERANCE_MICROS / 4;
+
+    private static final int READINGS_MAX = 3;
+
+    private final LongSupplier wallMicros;
+    private final LongSupplier monotonicMicros;
+    private final LongSupplier disputedMicros;
+
+    /**
+     * The last reading of the wall clock, or zero, and how far that was above the monotonic one.
+     */
+    private long lastMicros;
+
+    private long offsetMicros;
+    private long jumpedAtMonotonicMicros;
+
+    /** The offset that the clocks have kept, and since when. */
+    private long steadyOffsetMicros;
+
+    private long steadySinceMonotonicMicros;
+
+    private Doubt ofJumps = Doubt.NONE;
+    private Doubt present = Doubt.NONE;
+
+    /**
+     * @param disputedMicros see {@link ClockMajority#disputedMillis}
+     */
+    public ClockJumps(
+            LongSupplier wallMicros, LongSupplier monotonicMicros, LongSupplier disputedMicros) {
+        this.wallMicros = wallMicros;
+        this.monotonicMicros = monotonicMicros;
+        this.disputedMicros = disputedMicros;
+    }
+
+    /** Returns the interval for what is made at this reading of the wall clock. */
+    public Doubt doubtAt(long nowMicros) {
+        for (int i = 0; i < READINGS_MAX && nowMicros != lastMicros; i++) {
+            long monotonic = monotonicMicros.getAsLong();
+            long wall = wallMicros.getAsLong();
+            long disputed = disputedMicros.getAsLong();
+            if (monotonicMicros.getAsLong() - monotonic <= READING_MICROS_MAX) {
+                read(wall, monotonic, disputed);
+                break;
+            }
+        }
+        return present;
+    }
+
+    /**
+     * To be called with each tick. Otherwise a correction would count as of the next leadership,
+     * and take the times until then, which may have been offered for restores.
+     */
+    public void watch() {
+        long wall = wallMicros.getAsLong();
+        noteStep(wall, monotonicMicros.getAsLong());
+    }
+
+    /** An interrupted reading looks like a step, which only makes a jump count as later. */
+    private void noteStep(long wall, long monotonic) {
+        if (Math.abs(wall - monotonic - steadyOffsetMicros) > TOLERANCE_MICROS / 2) {
+            steadyOffsetMicros = wall - monotonic;
+            steadySinceMonotonicMicros = monotonic;
+        }
+    }
+
+    private void read(long wall, long monotonic, long disputed) {
+        noteStep(wall, monotonic);
+        if (monotonic - jumpedAtMonotonicMicros >= MEMORY_MICROS) {
+            ofJumps = Doubt.NONE;
+        }
+        long expected = monotonic + offsetMicros;
+        boolean hasLedLately = lastMicros != 0 && expected - lastMicros < MEMORY_MICROS;
+        if (hasLedLately && Math.abs(wall - expected) > TOLERANCE_MICROS) {
+            long agoMicros = ofJumps.isEmpty() ? 0 : monotonic - steadySinceMonotonicMicros;
+            ofJumps = afterJump(expected, wall, agoMicros);
+            jumpedAtMonotonicMicros = monotonic;
+        }
+        lastMicros = wall;
+        offsetMicros = wall - monotonic;
+        steadyOffsetMicros = offsetMicros;
+        present = disputed == 0 ? ofJumps : ofJumps.and(Doubt.between(wall, wall + disputed));
+    }
+
+    private Doubt afterJump(long expected, long wall, long agoMicros) {
+        if (expected - wall > Dating.SET_BACK_MICROS_MAX) {
+            return ofJumps.below(wall); // The archive sees so long a jump by itself.
+        }
+        return wall > expected
+                ? ofJumps.and(Doubt.between(expected - agoMicros, wall - agoMicros))
+                : afterSetBack(expected - agoMicros, wall - agoMicros);
+    }
+
+    private Doubt afterSetBack(long fromMicros, long toMicros) {
+        long micros = fromMicros - toMicros;
+        boolean undoes =
+                Math.abs(ofJumps.toMicros() - ofJumps.fromMicros() - micros) <= TOLERANCE_MICROS;
+        return undoes
+                ? new Doubt(ofJumps.fromMicros(), fromMicros, false)
+                : ofJumps.and(new Doubt(toMicros - Dating.AHEAD_BEFORE_MICROS, fromMicros, false));
+    }
+}

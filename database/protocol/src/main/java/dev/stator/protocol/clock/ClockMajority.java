@@ -1,0 +1,58 @@
+package dev.stator.protocol.clock;
+
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.format.Dating;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What a {@link ClockComparison} has proved of the other nodes' wall clocks. It is held against
+ * this node's monotonic clock, so a jump of this node's wall clock changes nothing in it.
+ *
+ * @param most more than half of all clocks, this node's included, are no lower than its first
+ *     bound, and as many no higher than its second
+ * @param half likewise for at least half of them
+ * @param untilMillis the reading of the monotonic clock at which the bounds are outdated
+ * @param offMillis how far this node's clock was beyond most others at the comparison
+ */
+public record ClockMajority(Bounds most, Bounds half, long untilMillis, long offMillis) {
+    public static final ClockMajority NONE = new ClockMajority(Bounds.NONE, Bounds.NONE, 0, 0);
+
+    private static final long TOLERANCE_MILLIS =
+            TimeUnit.MICROSECONDS.toMillis(Dating.TOLERANCE_MICROS);
+
+    /** A drifting clock is left before that is a jump, so it leaves no uncertain time. */
+    private static final long OWN_OFF_MILLIS_MAX = TOLERANCE_MILLIS / 2;
+
+    /** Of wall clocks less the monotonic clock. */
+    record Bounds(long lowestMillis, long highestMillis) {
+        static final Bounds NONE = new Bounds(Long.MIN_VALUE, Long.MAX_VALUE);
+
+        long offMillis(long wallMillis, long monotonicMillis) {
+            long offset = wallMillis - monotonicMillis;
+            return offset - Math.clamp(offset, lowestMillis, highestMillis);
+        }
+    }
+
+    public boolean mayLead() {
+        return Math.abs(offMillis) <= TOLERANCE_MILLIS;
+    }
+
+    /** Returns this node's wall clock, or the time of most nodes where those differ from it. */
+    public long agreedMillis(long wallMillis, long monotonicMillis) {
+        long off = monotonicMillis < untilMillis ? most.offMillis(wallMillis, monotonicMillis) : 0;
+        return Math.abs(off) > OWN_OFF_MILLIS_MAX ? wallMillis - off : wallMillis;
+    }
+
+    /** Returns the time of a leader's entries and marks. All leaders of a cluster have one rule. */
+    public long leaderMillis(long wallMillis, long monotonicMillis, int featureLevel) {
+        return featureLevel >= FeatureLevel.AGREED_TIME
+                ? agreedMillis(wallMillis, monotonicMillis)
+                : wallMillis;
+    }
+
+    /** Returns how far half of all clocks are ahead of a time, or zero if that is tolerated. */
+    public long disputedMillis(long wallMillis, long monotonicMillis) {
+        long off = monotonicMillis < untilMillis ? half.offMillis(wallMillis, monotonicMillis) : 0;
+        return Math.abs(off) > TOLERANCE_MILLIS ? -off : 0;
+    }
+}

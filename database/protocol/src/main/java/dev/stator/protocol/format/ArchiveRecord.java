@@ -1,0 +1,133 @@
+package dev.stator.protocol.format;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node tells the archive about one group. Records are values: the copies of an entry that
+ * different replicas give are equal.
+ *
+ * <p>A node gives a group's entries in the order of the log, but it may leave some out (it got a
+ * snapshot, or its spool was full), and repeats some after a restart. A new group's log begins at
+ * LSN 1, and the log of a split's child at the LSN above the split's.
+ */
+public sealed interface ArchiveRecord {
+    GroupId group();
+
+    /** The group's table; for a partition of a global index, the index. */
+    TableId table();
+
+    long lsn();
+
+    /** Of a mark, from feature level 10 on; of an entry, where its command has one. */
+    default Dating dating() {
+        return Dating.NONE;
+    }
+
+    /**
+     * A committed entry of the log that is no split.
+     *
+     * @param versions what it does to a table's items; empty for a placeholder
+     */
+    record Entry(GroupId group, TableId table, long lsn, List<Version> versions, Dating dating)
+            implements ArchiveRecord {
+        public Entry(GroupId group, TableId table, long lsn, List<Version> versions) {
+            this(group, table, lsn, versions, Dating.NONE);
+        }
+
+        public Entry {
+            versions = List.copyOf(versions);
+        }
+    }
+
+    /** The committed entry that gives the upper part of the group's range to a child. */
+    record Split(GroupId group, TableId table, long lsn, GroupId child, KeyRange childRange)
+            implements ArchiveRecord {}
+
+    /**
+     * A leader's promise: no change of a key in the range with a timestamp up to {@code
+     * settledMicros} has an LSN above this one, in this group or in a later child.
+     *
+     * @param range what splits have left of the group's range at the LSN
+     * @param demand the last demand that the node had heard before the mark, or zero. So every
+     *     write that was acknowledged before that demand has an LSN up to this one
+     */
+    record Mark(
+            GroupId group,
+            TableId table,
+            long lsn,
+            KeyRange range,
+            long settledMicros,
+            long demand,
+            Dating dating)
+            implements ArchiveRecord {
+        /** The demand of a mark after which no change follows, because the table is deleted. */
+        public static final long LAST = Long.MAX_VALUE;
+
+        public Mark(
+                GroupId group,
+                TableId table,
+                long lsn,
+                KeyRange range,
+                long settledMicros,
+                long demand) {
+            this(group, table, lsn, range, settledMicros, demand, Dating.NONE);
+        }
+    }
+
+    /**
+     * The next items of a base at the LSN, in the order of their keys. A base may be given up after
+     * any page.
+     *
+     * @param baseId tells the bases of one node apart
+     * @param page counts from 0
+     */
+    record BasePage(
+            GroupId group, TableId table, long lsn, long baseId, int page, List<Version> versions)
+            implements ArchiveRecord {
+        public BasePage {
+            versions = List.copyOf(versions);
+        }
+    }
+
+    /**
+     * Ends a base, which is whole if all its pages have come.
+     *
+     * @param pages zero for a partition without items
+     * @param validFromMicros the highest timestamp of its items and of all deletes up to the LSN
+     */
+    record BaseEnd(
+            GroupId group,
+            TableId table,
+            long lsn,
+            long baseId,
+            int pages,
+            KeyRange range,
+            long validFromMicros)
+            implements ArchiveRecord {}
+
+    /**
+     * Stands for a replica's copies of consecutive entries, which it has not uploaded because the
+     * archive has them. The archivist compares it with what it has folded.
+     *
+     * @param lsn of the last entry
+     */
+    record Digest(GroupId group, TableId table, long lsn, int entries, long digest)
+            implements ArchiveRecord {}
+
+    /**
+     * The state of an item from a timestamp on.
+     *
+     * @param item the bytes of a {@link StoredItem}, or null for a delete
+     */
+    record Version(PlacementKey key, long timestampMicros, @Nullable Bytes item) {
+        public Version at(long micros) {
+            return new Version(key, micros, item);
+        }
+    }
+}

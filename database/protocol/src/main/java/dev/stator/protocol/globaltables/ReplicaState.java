@@ -1,0 +1,18 @@
+package dev.stator.protocol.globaltables;
+
+import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
+import java.util.List;
+import java.util.SequencedMap;
+
+/**
+ * What the replicator stores of one global table.
+ *
+ * @param heard the last progress of each peer, by its replica's id
+ * @param formerIds the replicas that had been removed when the epoch last rose for that
+ */
+public record ReplicaState(
+        ReplicaProgress progress,
+        SequencedMap<String, ReplicaProgress> heard,
+        List<String> formerIds,
+        ReplicatedTable status,
+        Receipts receipts) {}

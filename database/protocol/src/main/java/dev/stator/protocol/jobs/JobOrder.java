@@ -1,0 +1,38 @@
+package dev.stator.protocol.jobs;
+
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.importexport.Transfer;
+import java.util.List;
+
+/**
+ * What a worker is to do for one job.
+ *
+ * @param id unique in the cluster, and never used again
+ * @param from the job's last checkpoint
+ * @param isCounted whether it counts against the job if the process ends now. While it does not,
+ *     the worker only repeats what the job waits for
+ */
+public record JobOrder(long id, String accountId, Task task, JobProgress from, boolean isCounted) {
+    /** The kinds of work. */
+    public sealed interface Task {}
+
+    /** Loads the items of the source into the target. */
+    public record Load(TableMoment source, TableId target) implements Task {}
+
+    /** Writes the files of an export, from the epochs that have its moments. */
+    public record Export(Transfer transfer, List<TableMoment> sources) implements Task {
+        public TableMoment sourceAt(long micros) {
+            return sources.stream()
+                    .filter(source -> source.atMicros() == micros)
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /**
+     * Loads the objects of an import into its table.
+     *
+     * @param storesChecksums whether its checkpoints may have the checksum of what was read
+     */
+    public record Import(Transfer transfer, boolean storesChecksums) implements Task {}
+}

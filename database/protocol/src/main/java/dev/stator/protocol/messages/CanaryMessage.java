@@ -1,0 +1,44 @@
+package dev.stator.protocol.messages;
+
+import dev.stator.generator.Fixed;
+import dev.stator.generator.Tag;
+import dev.stator.protocol.encoding.FeatureLevel;
+import java.util.Optional;
+
+/** What nodes and canaries tell each other. The process takes these, and none of its roles. */
+@Tag(61)
+@To({})
+public sealed interface CanaryMessage extends Message {
+
+    /**
+     * Where a node listens for clients.
+     *
+     * @param secret of the key by which canaries sign there; each run of the process has its own
+     */
+    record Entrance(String url, String secret) {
+        @Override
+        public String toString() {
+            return url;
+        }
+    }
+
+    /**
+     * Names one presence.
+     *
+     * @param run a random number of the sender's process
+     * @param sentNanos by the sender's clock
+     */
+    record Stamp(@Fixed long run, @Fixed long sentNanos) {}
+
+    /**
+     * Every node sends this periodically to the nodes that may run a canary.
+     *
+     * @param entrance empty if the receiver cannot talk through the node, or the node is stopping
+     */
+    @Tag(value = 1, since = FeatureLevel.CANARIES)
+    record Presence(Stamp stamp, Optional<Entrance> entrance) implements CanaryMessage {}
+
+    /** Answers a presence while the node fails the sender's canary, and the other zones pass. */
+    @Tag(value = 2, since = FeatureLevel.CANARIES)
+    record Objection(Stamp stamp, String problem) implements CanaryMessage {}
+}

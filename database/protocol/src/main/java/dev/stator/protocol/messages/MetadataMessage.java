@@ -1,0 +1,378 @@
+package dev.stator.protocol.messages;
+
+import dev.stator.generator.Tag;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.partitions.GroupRanges;
+import dev.stator.protocol.tables.Contents;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/** What MemDS is told and asked, and what storage nodes report of their groups. */
+@Tag(11)
+public sealed interface MetadataMessage extends Message {
+
+    /**
+     * What a storage node that leads a group says of it; storage nodes are the authority on
+     * membership (ATC'22, section 6.6).
+     *
+     * @param ballotRound rises with each leader; an older report does not replace a newer one
+     */
+    record GroupRoute(GroupId group, NodeId leader, List<Member> members, long ballotRound) {
+        public GroupRoute {
+            members = List.copyOf(members);
+        }
+
+        public boolean hasMember(NodeId node) {
+            for (Member member : members) {
+                if (member.node().equals(node)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /**
+     * A storage node tells MemDS and auto-admin what it leads: what changed, and a slice of the
+     * rest in turn. An auto-admin tells the shards of its own node the route of the system group.
+     */
+    @Tag(value = 1, since = FeatureLevel.FIRST)
+    @To({Address.Role.MEMDS, Address.Role.ADMIN, Address.Role.STORAGE})
+    record PushRoutes(List<GroupRoute> routes) implements MetadataMessage {
+        public PushRoutes {
+            routes = List.copyOf(routes);
+        }
+    }
+
+    /**
+     * The last split that the log of a partition has made.
+     *
+     * @param child as it began, with the members that its parent has
+     */
+    record MadeSplit(GroupId parent, OwnedPartition child) {}
+
+    /** A storage node tells MemDS the splits of the groups of a {@link PushRoutes}. */
+    @Tag(value = 26, since = FeatureLevel.SPLITS_ANNOUNCED)
+    @To(Address.Role.MEMDS)
+    record PushSplits(List<MadeSplit> splits) implements MetadataMessage {
+        public PushSplits {
+            splits = List.copyOf(splits);
+        }
+    }
+
+    /**
+     * What the leader of a group has counted in it.
+     *
+     * @param ballotRound of that leader
+     * @param localIndexes of each local secondary index, by name
+     */
+    record GroupContents(
+            GroupId group,
+            long ballotRound,
+            Contents items,
+            SequencedMap<String, Contents> localIndexes) {
+        public GroupContents {
+            localIndexes =
+                    localIndexes.isEmpty()
+                            ? Collections.emptySortedMap()
+                            : Collections.unmodifiableSequencedMap(
+                                    new LinkedHashMap<>(localIndexes));
+        }
+    }
+
+    /** A storage node tells auto-admin what it has counted, a slice in turn. */
+    @Tag(value = 9, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
+    record ContentsCounted(List<GroupContents> groups) implements MetadataMessage {
+        public ContentsCounted {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /**
+     * What the leader of a group knows of the other members.
+     *
+     * @param missingEntries of the log, by member
+     */
+    record GroupProgress(
+            GroupId group, long ballotRound, SequencedMap<NodeId, Long> missingEntries) {
+        public GroupProgress {
+            missingEntries =
+                    missingEntries.isEmpty()
+                            ? Collections.emptySortedMap()
+                            : Collections.unmodifiableSequencedMap(
+                                    new LinkedHashMap<>(missingEntries));
+        }
+    }
+
+    /** A storage node tells auto-admin how members keep up, a slice in turn. */
+    @Tag(value = 11, since = FeatureLevel.NODES_JOIN)
+    @To(Address.Role.ADMIN)
+    record ProgressTold(List<GroupProgress> groups) implements MetadataMessage {
+        public ProgressTold {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /** A storage node tells auto-admin of replicas that it has, a slice in turn. */
+    @Tag(value = 2, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
+    record ReplicasHeld(List<GroupId> groups) implements MetadataMessage {
+        public ReplicasHeld {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /**
+     * Auto-admin answers {@link ReplicasHeld} with groups that no table has or will ever have, a
+     * slice in turn. It tells the auto-admin of that node the same.
+     */
+    @Tag(value = 25, since = FeatureLevel.GROUPS_END)
+    @To({Address.Role.STORAGE, Address.Role.ADMIN})
+    record GroupsEnded(GroupRanges groups) implements MetadataMessage {}
+
+    /**
+     * A table as MemDS holds it.
+     *
+     * @param table takes requests; with all its partitions, or in {@link PushPieces} its outline
+     * @param version rises with every change of the table
+     * @param routes what is known of its groups, where anything is
+     */
+    record TableEntry(TableDescriptor table, long version, List<GroupRoute> routes) {
+        public TableEntry {
+            routes = List.copyOf(routes);
+        }
+    }
+
+    /**
+     * All tables whose identifiers are in a range.
+     *
+     * @param after the slice is of the tables above this one
+     * @param upTo and not above this one
+     */
+    record TableSlice(TableId after, TableId upTo, List<TableEntry> tables) {
+        /** Below every table. */
+        public static final TableId START = new TableId(0);
+
+        /** Above every table. */
+        public static final TableId END = new TableId(-1);
+
+        /**
+         * For a node that is no MemDS node: it is to know no table, and answers that it is there.
+         * No other slice ends before it begins.
+         */
+        public static final TableSlice NOTHING = new TableSlice(END, START, List.of());
+
+        public TableSlice {
+            tables = List.copyOf(tables);
+        }
+    }
+
+    /**
+     * Auto-admin tells a MemDS node of tables: what changed, and a slice of all in turn.
+     *
+     * @param callId rises with every push to this MemDS node in a term: what arrives after a later
+     *     one is dropped
+     * @param term of the auto-admin that speaks: the ballot round in which its node leads the
+     *     system group
+     * @param provenCallId the latest push of the term after which the MemDS node knew everything,
+     *     and since whose answer the sender has proved that it leads; zero if there is none
+     * @param removed tables that take no more requests
+     */
+    @Tag(value = 3, since = FeatureLevel.FIRST)
+    @To(Address.Role.MEMDS)
+    record PushTables(
+            long callId,
+            long term,
+            long provenCallId,
+            List<TableEntry> changed,
+            List<TableId> removed,
+            TableSlice slice)
+            implements MetadataMessage {
+        public PushTables {
+            changed = List.copyOf(changed);
+            removed = List.copyOf(removed);
+        }
+    }
+
+    /**
+     * A partition, and whose it is.
+     *
+     * @param owner a table, or a global secondary index
+     */
+    record OwnedPartition(TableId owner, PartitionDescriptor partition) {}
+
+    /**
+     * Some partitions of a table and its indexes. Each takes the place of the one with the same
+     * first key, and gives it no keys back; none is ever removed but with its owner.
+     *
+     * @param partitionCount how many the table and its indexes have in all
+     * @param routes what is known of the groups of these, where anything is
+     */
+    record TablePiece(
+            TableId table,
+            long partitionCount,
+            List<OwnedPartition> partitions,
+            List<GroupRoute> routes) {
+        public TablePiece {
+            partitions = List.copyOf(partitions);
+            routes = List.copyOf(routes);
+        }
+    }
+
+    /**
+     * A push of bounded size, however many partitions the tables have.
+     *
+     * @param outlines the push, with tables that lack their partitions. Its slice may name one
+     *     table above its range, whose last piece is yet to come
+     * @param pieces of these tables
+     */
+    @Tag(value = 20, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
+    record PushPieces(PushTables outlines, List<TablePiece> pieces) implements MetadataMessage {
+        public PushPieces {
+            pieces = List.copyOf(pieces);
+        }
+    }
+
+    /** The partitions whose keys in the tree of a MemDS node begin alike, and their digest. */
+    record Branch(Bytes prefix, Bytes digest) {}
+
+    /** A MemDS node asks another one what it has in these branches, where that differs. */
+    @Tag(value = 23, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
+    record CompareRoutes(long callId, List<Branch> branches) implements MetadataMessage {
+        public CompareRoutes {
+            branches = List.copyOf(branches);
+        }
+    }
+
+    /**
+     * The answer to {@link CompareRoutes}.
+     *
+     * @param branches right below those that differ
+     * @param routes of the partitions at which those that differ begin
+     */
+    @Tag(value = 24, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
+    record RoutesCompared(long callId, List<Branch> branches, List<GroupRoute> routes)
+            implements MetadataMessage {
+        public RoutesCompared {
+            branches = List.copyOf(branches);
+            routes = List.copyOf(routes);
+        }
+    }
+
+    /**
+     * The push was taken in.
+     *
+     * @param ready whether the sender has been told of everything in this term
+     */
+    @Tag(value = 4, since = FeatureLevel.FIRST)
+    @To(Address.Role.ADMIN)
+    record TablesTaken(long callId, long term, boolean ready) implements MetadataMessage {}
+
+    /**
+     * Auto-admin tells a node which nodes the cluster has. It does so again and again, one node in
+     * turn.
+     */
+    @Tag(value = 10, since = FeatureLevel.NODES_JOIN)
+    @To(Address.Role.ADMIN)
+    record PushNodes(NodeList nodes) implements MetadataMessage {}
+
+    /** Auto-admin asks a node how full and how busy it is. */
+    @Tag(value = 12, since = FeatureLevel.PLACEMENT)
+    @To(Address.Role.ADMIN)
+    record AskUsage(long callId) implements MetadataMessage {}
+
+    /** The answer to {@link AskUsage}. */
+    @Tag(value = 13, since = FeatureLevel.PLACEMENT)
+    @To(Address.Role.ADMIN)
+    record UsageTold(long callId, NodeUsage usage) implements MetadataMessage {}
+
+    /** A router asks for a table by account and name. */
+    @Tag(value = 5, since = FeatureLevel.FIRST)
+    @To(Address.Role.MEMDS)
+    record FindTable(long callId, String accountId, String tableName) implements MetadataMessage {}
+
+    /**
+     * The answer to {@link FindTable}.
+     *
+     * @param table as auto-admin told it: from feature level 6 on, its outline
+     * @param ready whether this MemDS node knows of every table that is ACTIVE and of none that is
+     *     no more; where not, another one may know better
+     */
+    @Tag(value = 6, since = FeatureLevel.FIRST)
+    @To(Address.Role.ROUTER)
+    record TableFound(long callId, Optional<TableDescriptor> table, boolean ready)
+            implements MetadataMessage {}
+
+    /** Which of a table's partitions is meant. */
+    sealed interface Spot {
+        /** The one that holds the key: the floor of the key among the partitions' first keys. */
+        @Tag(1)
+        record At(PlacementKey key) implements Spot {}
+
+        /** The one that holds the keys right below the key; the last one where there is no key. */
+        @Tag(2)
+        record Below(Optional<PlacementKey> key) implements Spot {}
+    }
+
+    /** A router asks for a partition of a table. */
+    @Tag(value = 7, since = FeatureLevel.FIRST)
+    @To(Address.Role.MEMDS)
+    record FindPartition(long callId, TableId table, Spot spot) implements MetadataMessage {}
+
+    /**
+     * The answer to {@link FindPartition}.
+     *
+     * @param ready as in {@link TableFound}
+     */
+    @Tag(value = 8, since = FeatureLevel.FIRST)
+    @To(Address.Role.ROUTER)
+    record PartitionFound(long callId, Optional<PartitionRoute> route, boolean ready)
+            implements MetadataMessage {}
+
+    /** A router that has the outline of a table asks for the partition that a group holds. */
+    @Tag(value = 21, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.MEMDS)
+    record FindGroup(long callId, TableId table, GroupId group) implements MetadataMessage {}
+
+    /** The answer to {@link FindGroup}: the partition as the record of the table has it. */
+    @Tag(value = 22, since = FeatureLevel.PARTITIONS_APART)
+    @To(Address.Role.ROUTER)
+    record GroupFound(long callId, Optional<PartitionDescriptor> partition)
+            implements MetadataMessage {}
+
+    /**
+     * Where a partition is.
+     *
+     * @param members the first members as long as no leader has reported
+     * @param leader the last known one
+     * @param ballotRound of the leader's report; zero as long as there is none
+     */
+    record PartitionRoute(
+            GroupId group,
+            KeyRange range,
+            List<Member> members,
+            Optional<NodeId> leader,
+            long ballotRound) {
+        public PartitionRoute {
+            members = List.copyOf(members);
+        }
+    }
+}

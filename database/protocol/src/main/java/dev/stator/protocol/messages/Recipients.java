@@ -1,0 +1,25 @@
+package dev.stator.protocol.messages;
+
+import dev.stator.replication.GroupId;
+import org.jspecify.annotations.Nullable;
+
+/** Tells who takes a message. */
+public final class Recipients {
+    private Recipients() {}
+
+    /**
+     * Whether a role takes messages of this kind. What comes over the network may be for nobody.
+     */
+    public static boolean isFor(Message message, Address.Role role) {
+        return DerivedRecipients.isFor(message, role);
+    }
+
+    /** The group whose shard takes it at a storage node; null where its address names the shard. */
+    public static @Nullable GroupId groupOf(Message message) {
+        return switch (message) {
+            case Message.ToGroup addressed -> addressed.group();
+            case IndexMessage index -> index.recipient();
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,62 @@
+package dev.stator.protocol.nodes;
+
+import dev.stator.generator.BytesMin;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.protocol.encoding.Fields;
+
+/** The nodes of a cluster, as messages and the file of known nodes have them. */
+public final class NodeFields {
+    /** Identity, three empty texts, and what else is said of it. */
+    public static final int NODE_BYTES_MIN = Fields.NODE_BYTES + 4;
+
+    /** A bit of the last byte of a node; above it stand its roles, zero for all. */
+    private static final int LEAVES = 1;
+
+    private static final int ROLES_SHIFT = 1;
+
+    /** The bit above the roles: the name of a rack follows. */
+    private static final int HAS_RACK = 1 << 5;
+
+    private NodeFields() {}
+
+    public static void write(BinaryWriter writer, ClusterNode node) {
+        Fields.writeNode(writer, node.node());
+        writer.writeString(node.zone());
+        writer.writeString(node.name());
+        writer.writeString(node.rpc());
+        boolean hasRack = !node.rack().isEmpty();
+        writer.writeByte(
+                (node.leaves() ? LEAVES : 0)
+                        | node.roles().code() << ROLES_SHIFT
+                        | (hasRack ? HAS_RACK : 0));
+        if (hasRack) {
+            writer.writeString(node.rack());
+        }
+    }
+
+    @BytesMin(NODE_BYTES_MIN)
+    public static ClusterNode readNode(BinaryReader reader) {
+        ClusterNode node =
+                new ClusterNode(
+                        Fields.readNode(reader),
+                        reader.readString(),
+                        reader.readString(),
+                        reader.readString(),
+                        false);
+        int rest = reader.readByte();
+        return node.leaving((rest & LEAVES) != 0)
+                .as(NodeRoles.ofCode((rest & ~HAS_RACK) >> ROLES_SHIFT))
+                .inRack((rest & HAS_RACK) == 0 ? "" : reader.readString());
+    }
+
+    public static void write(BinaryWriter writer, NodeList nodes) {
+        writer.writeVarint(nodes.version());
+        Fields.writeList(writer, nodes.nodes(), NodeFields::write);
+    }
+
+    public static NodeList readNodes(BinaryReader reader) {
+        return new NodeList(
+                reader.readVarint(), Fields.readList(reader, NODE_BYTES_MIN, NodeFields::readNode));
+    }
+}

@@ -1,0 +1,33 @@
+package dev.stator.protocol.partitions;
+
+import dev.stator.model.key.KeyRange;
+import dev.stator.protocol.tables.Contents;
+import dev.stator.replication.GroupId;
+
+/**
+ * A partition, for operators.
+ *
+ * @param leader by name; empty where none is known
+ * @param contents as they were last counted
+ * @param heat of all its replicas together
+ * @param split what is under way or stands against it, in words; empty for nothing
+ */
+public record PartitionReport(
+        Owner owner,
+        KeyRange range,
+        String leader,
+        Contents contents,
+        SplitFinding heat,
+        String split) {
+
+    /**
+     * What it is a partition of.
+     *
+     * @param index empty for the table itself
+     */
+    public record Owner(String accountId, String table, String index) {}
+
+    public GroupId group() {
+        return heat.group();
+    }
+}

@@ -1,0 +1,44 @@
+package dev.stator.protocol.store;
+
+import dev.stator.replication.GroupId;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * How far a store has applied a group's log.
+ *
+ * @param state as written with the batch that got there; nobody changes it
+ */
+public record StorePosition(long appliedLsn, byte[] state) {
+    public static final StorePosition NONE = new StorePosition(0, new byte[0]);
+
+    /** Of a replica whose content is void until a snapshot is whole. */
+    public static final StorePosition VOID = new StorePosition(0, new byte[] {(byte) 0xFF});
+
+    /** The batch that makes a group's position {@link #VOID}. */
+    public static StoreBatch voiding(GroupId group) {
+        return new StoreBatch(group.value(), VOID.appliedLsn, VOID.state, List.of(), List.of());
+    }
+
+    /** Whether the store lacks the replica's content, so that it needs a snapshot. */
+    public boolean isVoid() {
+        return state.length > 0 && state[0] == VOID.state[0];
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof StorePosition that
+                && appliedLsn == that.appliedLsn
+                && Arrays.equals(state, that.state);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(appliedLsn) + Arrays.hashCode(state);
+    }
+
+    @Override
+    public String toString() {
+        return "StorePosition[appliedLsn=" + appliedLsn + ", state of " + state.length + " bytes]";
+    }
+}

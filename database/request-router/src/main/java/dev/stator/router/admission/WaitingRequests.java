@@ -1,0 +1,330 @@
+package dev.stator.router.admission;
+
+import dev.stator.protocol.admission.FairQueue;
+import dev.stator.protocol.admission.TrackedAccounts;
+import dev.stator.router.metering.RequestOutcome;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that one thread of a router has read, and has not parsed yet. A request is refused
+ * for overload when it has waited here for too long.
+ *
+ * <p>Each account is a flow of a {@link FairQueue}, and is charged the time that the thread took to
+ * begin its requests. It has a queue and a {@link RequestWindow} for each {@link RequestKind}, and
+ * its queues take turns.
+ *
+ * @param <T> a request. The owner bounds their number and their memory
+ */
+public final class WaitingRequests<T> {
+    /** How often {@link #onTick} is due while requests wait. */
+    public static final long TICK_MILLIS = 50;
+
+    /** A request may wait so long in a queue that grows, and twice as long at most. */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    public static final long WAIT_NANOS_MAX = 2 * WAIT_NANOS;
+
+    /** Queues whose requests together take this part of a processor are not what saturates it. */
+    private static final double LIGHT_USAGE = 0.03;
+
+    /** For how long a refusal, or a client that has given up, is remembered. */
+    private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A request from its arrival until its work ends. */
+    public final class Turn {
+        private final T request;
+        private final Lane lane;
+        private final long arrivedAtNanos;
+        private final long begunBefore;
+        private final long fullTicksBefore;
+        private long begunAtNanos;
+        private int load;
+        private long costNanos;
+        private boolean isInWindow;
+
+        private Turn(T request, Lane lane, long nowNanos) {
+            this.request = request;
+            this.lane = lane;
+            this.begunBefore = lane.begun;
+            this.fullTicksBefore = lane.account.fullTicks;
+            this.arrivedAtNanos = nowNanos;
+        }
+
+        public T request() {
+            return request;
+        }
+
+        /**
+         * Begins the request if nothing is before it. Otherwise the caller lets it {@link #await}.
+         */
+        public boolean tryBegin() {
+            if (lane.waiting.isEmpty() && lane.window.hasRoom()) {
+                begin(arrivedAtNanos);
+            }
+            return isInWindow;
+        }
+
+        /** Lets the request wait until {@link #next} returns it, or it is refused. */
+        public void await() {
+            lane.waiting.add(this);
+            lane.relist();
+        }
+
+        private void begin(long nowNanos) {
+            isInWindow = true;
+            begunAtNanos = nowNanos;
+            load = lane.window.begin(nowNanos);
+            lane.begun++;
+        }
+
+        /** Whether requests of its account have waited for a window since it arrived. */
+        public boolean hasMetBacklog() {
+            return lane.account.fullTicks > fullTicksBefore;
+        }
+
+        /** The thread took this time to begin the request. */
+        public void took(long nanos) {
+            lane.account.flow.charge(Math.max(0, nanos));
+        }
+
+        /** Adds the {@code CallCost} of a call that was served for the request. */
+        public void charge(long nanos) {
+            costNanos += nanos;
+        }
+
+        /** The client has hung up. A request that still waits is refused. */
+        public void giveUp(long nowNanos) {
+            boolean waits = lane.waiting.contains(this);
+            if (waits || (isInWindow && begunAtNanos - arrivedAtNanos > nowNanos - begunAtNanos)) {
+                lane.patienceNanos = nowNanos - arrivedAtNanos;
+                lane.gaveUpAtNanos = nowNanos;
+            }
+            if (waits) {
+                refuse();
+            }
+        }
+
+        private void refuse() {
+            leave();
+            refusals.accept(request);
+        }
+
+        /**
+         * The request holds up no other from now on. Only a success or a failure tells of the load.
+         */
+        public void end(RequestOutcome outcome, long nowNanos) {
+            if (isInWindow && outcome == RequestOutcome.SUCCESS) {
+                lane.window.noteCost(costNanos);
+                lane.window.served(
+                        load,
+                        begunAtNanos,
+                        nowNanos,
+                        isSaturated
+                                && lane.window.usage(nowNanos - begunAtNanos)
+                                        > LIGHT_USAGE / Math.max(2, backlogged.size()));
+            } else if (isInWindow && outcome == RequestOutcome.FAILED) {
+                lane.window.failed(load, begunAtNanos);
+            }
+            leave();
+        }
+
+        private void leave() {
+            boolean hasQueue = !lane.waiting.isEmpty();
+            if (isInWindow) {
+                isInWindow = false;
+                lane.window.leave();
+            } else if (hasQueue) {
+                lane.waiting.remove(this);
+            }
+            if (hasQueue) {
+                lane.relist();
+            }
+        }
+    }
+
+    private final class Lane {
+        final Account account;
+        final RequestWindow window;
+        final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+
+        /** After which time a client has last given up because of this queue. */
+        long patienceNanos;
+
+        long gaveUpAtNanos;
+        long begun;
+
+        Lane(Account account, RequestKind kind) {
+            this.account = account;
+            this.window = new RequestWindow(kind.firstWindow(), roundTripNanos);
+        }
+
+        /**
+         * The queue of a fixed number of clients does not grow. A slow operation's window needs
+         * time to.
+         */
+        long waitNanosMax() {
+            boolean grows =
+                    waiting.isEmpty()
+                            || 2L * waiting.size() > 3 * (begun - waiting.getFirst().begunBefore);
+            return WAIT_NANOS + (grows ? Math.min(WAIT_NANOS, 2 * window.tookNanos()) : WAIT_NANOS);
+        }
+
+        void refuseOverdue(long nowNanos) {
+            while (!waiting.isEmpty()
+                    && nowNanos - waiting.getFirst().arrivedAtNanos > waitNanosMax()) {
+                hasRefused = true;
+                refusedAtNanos = nowNanos;
+                waiting.getFirst().refuse();
+            }
+        }
+
+        /**
+         * While clients give up, the oldest request is about to be given up too, so the newest goes
+         * first. One that has outlasted them has a patient client, and keeps its place.
+         */
+        Turn take(long nowNanos) {
+            long ageNanos = nowNanos - waiting.getFirst().arrivedAtNanos;
+            boolean isDoomed =
+                    nowNanos - gaveUpAtNanos < LATELY_NANOS
+                            && ageNanos < patienceNanos + patienceNanos / 4;
+            return isDoomed ? waiting.removeLast() : waiting.removeFirst();
+        }
+
+        void relist() {
+            if (waiting.isEmpty()) {
+                backlogged.remove(this);
+            } else {
+                backlogged.add(this);
+            }
+            if (waiting.isEmpty() || !window.hasRoom()) {
+                account.ready.remove(this);
+            } else {
+                account.ready.add(this);
+            }
+            account.flow.setReady(!account.ready.isEmpty());
+        }
+    }
+
+    private final class Account {
+        final FairQueue<Account>.Flow flow = queue.newFlow(this, 1);
+        final Map<RequestKind, Lane> lanes = new LinkedHashMap<>();
+
+        /** The lanes that can begin a request, in the order of their turns. */
+        final SequencedSet<Lane> ready = new LinkedHashSet<>();
+
+        long fullTicks;
+
+        boolean isIdle() {
+            return lanes.values().stream()
+                    .allMatch(lane -> lane.waiting.isEmpty() && lane.window.inFlight() == 0);
+        }
+    }
+
+    private final Consumer<T> refusals;
+    private final long roundTripNanos;
+    private final FairQueue<Account> queue = new FairQueue<>();
+    private final TrackedAccounts<Account> accounts =
+            new TrackedAccounts<>(_ -> new Account(), Account::isIdle);
+    private final Set<Lane> backlogged = new LinkedHashSet<>();
+    private boolean isSaturated;
+    private boolean hasRefused;
+    private long refusedAtNanos;
+
+    /**
+     * @param refusals takes the requests that are not begun; it may call back
+     */
+    public WaitingRequests(Consumer<T> refusals) {
+        this(refusals, 0);
+    }
+
+    /** The same in a cluster with this round trip between its zones. */
+    public WaitingRequests(Consumer<T> refusals, long roundTripNanos) {
+        this.roundTripNanos = roundTripNanos;
+        this.refusals = refusals;
+    }
+
+    public Turn arrive(T request, long accountNumber, RequestKind kind, long nowNanos) {
+        hasRefused &= nowNanos - refusedAtNanos < LATELY_NANOS;
+        Account account = accounts.of(accountNumber);
+        return new Turn(
+                request,
+                account.lanes.computeIfAbsent(kind, _ -> new Lane(account, kind)),
+                nowNanos);
+    }
+
+    /** Begins the request whose turn it is. Returns null if all that wait have a full window. */
+    public @Nullable Turn next(long nowNanos) {
+        Account account = queue.next();
+        if (account == null) {
+            return null;
+        }
+        Lane lane = account.ready.removeFirst();
+        Turn turn = lane.take(nowNanos);
+        turn.begin(nowNanos);
+        lane.relist();
+        return turn;
+    }
+
+    /**
+     * Refuses what has waited for too long.
+     *
+     * @param saturated whether the router's process is short of processors
+     */
+    public void onTick(long nowNanos, boolean saturated) {
+        isSaturated = saturated;
+        for (Lane lane : List.copyOf(backlogged)) {
+            lane.account.fullTicks += lane.window.hasRoom() ? 0 : 1;
+            lane.refuseOverdue(nowNanos);
+            lane.window.onTick(nowNanos, saturated);
+            lane.relist();
+        }
+    }
+
+    public void refuseAll() {
+        while (!backlogged.isEmpty()) {
+            backlogged.iterator().next().waiting.getFirst().refuse();
+        }
+    }
+
+    public boolean isEmpty() {
+        return backlogged.isEmpty();
+    }
+
+    /** Whether {@link #next} may return a request. It is false after a call that returned none. */
+    public boolean mayHaveNext() {
+        return queue.mayHaveNext();
+    }
+
+    /** Whether a request has lately waited for too long. */
+    public boolean isOverloaded() {
+        return hasRefused;
+    }
+
+    /** The state of one queue. */
+    public record Status(
+            RequestKind kind, int window, int inFlight, int waiting, long waitNanosMax) {}
+
+    public List<Status> status() {
+        List<Status> all = new ArrayList<>();
+        for (Account account : accounts.all()) {
+            account.lanes.forEach((kind, lane) ->
+                    all.add(
+                            new Status(
+                                    kind,
+                                    lane.window.size(),
+                                    lane.window.inFlight(),
+                                    lane.waiting.size(),
+                                    lane.waitNanosMax())));
+        }
+        return all;
+    }
+}

@@ -1,0 +1,278 @@
+package dev.stator.router.consumertable;
+
+import static dev.stator.router.consumertable.ConsumerTable.value;
+
+import dev.stator.model.AttributeValue;
+import dev.stator.model.error.ApiError;
+import dev.stator.router.consumertable.ConsumerTable.ItemKey;
+import dev.stator.router.consumertable.ConsumerTable.Page;
+import dev.stator.router.consumertable.ConsumerTable.Write;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The mappings in the {@link ConsumerTable}. Without that table there are none.
+ *
+ * <pre>
+ * partition key   sort key       holds
+ * mappings        ACCOUNT/UUID   a mapping; see MappingItems
+ * changes         changes        a count that rises before and after each change of a mapping
+ * </pre>
+ *
+ * A change that takes more of its account first writes a {@link Reservation} into the mapping's
+ * item. Then it reads the account's items, and writes the mapping unless the reservation has been
+ * cancelled. Of two changes at least one sees the other, so the bounds hold, and a stream and a
+ * function have one mapping.
+ */
+public final class MappingStore {
+    public static final int MAPPINGS_PER_ACCOUNT_MAX = 500;
+
+    /** Every router keeps the text of all filter patterns. */
+    public static final int FILTER_CHARS_PER_ACCOUNT_MAX = 250_000;
+
+    private static final String MAPPINGS = "mappings";
+    private static final ItemKey CHANGES = new ItemKey("changes", "changes");
+
+    private final ConsumerTable table;
+
+    /** What came of a client's write. */
+    public sealed interface Outcome {
+        record Saved() implements Outcome {}
+
+        /** Another write came first. Nothing was done, and the caller may read and try again. */
+        record Contended() implements Outcome {}
+
+        /** The mapping of this UUID has the same stream and function. */
+        record Duplicate(String uuid) implements Outcome {}
+
+        record TooMany() implements Outcome {}
+
+        record FiltersTooLong() implements Outcome {}
+    }
+
+    public MappingStore(ConsumerTable table) {
+        this.table = table;
+    }
+
+    /**
+     * Reads the count of changes, which is zero without the table. It rises before each change, and
+     * again afterwards unless the router has died. So a reader that finds a new count reads the
+     * mappings at once, and also later, when that write has ended.
+     */
+    public void changes(Consumer<Long> then, Consumer<ApiError> failed) {
+        table.get(
+                CHANGES,
+                item -> then.accept(item.map(it -> ConsumerTable.number(it, "count")).orElse(0L)),
+                withoutTable(() -> then.accept(0L), failed));
+    }
+
+    public void get(
+            String accountId,
+            String uuid,
+            Consumer<Optional<StoredMapping>> then,
+            Consumer<ApiError> failed) {
+        table.get(
+                key(accountId, uuid),
+                item ->
+                        then.accept(
+                                item.filter(MappingItems::hasMapping).map(MappingItems::decode)),
+                withoutTable(() -> then.accept(Optional.empty()), failed));
+    }
+
+    /** Reads a page of the mappings of one account, or of all accounts. */
+    public void list(
+            Optional<String> accountId,
+            Optional<ItemKey> after,
+            Consumer<Page<StoredMapping>> then,
+            Consumer<ApiError> failed) {
+        table.query(
+                accountId.map(id -> key(id, "")).orElse(new ItemKey(MAPPINGS, "")),
+                after,
+                page ->
+                        then.accept(
+                                new Page<>(
+                                        page.items().stream()
+                                                .filter(MappingItems::hasMapping)
+                                                .map(MappingItems::decode)
+                                                .toList(),
+                                        page.last())),
+                withoutTable(() -> then.accept(new Page<>(List.of(), Optional.empty())), failed));
+    }
+
+    /** Writes a new mapping, or the next version of one. It leaves the progress as it is. */
+    public void save(
+            Optional<StoredMapping> before,
+            StoredMapping after,
+            Consumer<Outcome> then,
+            Consumer<ApiError> failed) {
+        Mapping mapping = after.mapping();
+        Optional<Mapping> old = before.map(StoredMapping::mapping);
+        Runnable saved = () -> then.accept(new Outcome.Saved());
+        Consumer<ApiError> refused =
+                error -> {
+                    if (error instanceof ApiError.ConditionalCheckFailed) {
+                        then.accept(new Outcome.Contended());
+                    } else {
+                        failed.accept(error);
+                    }
+                };
+        String update =
+                "SET #version = :version, #format = :format, #mapping = :mapping REMOVE #reserved";
+        Map<String, AttributeValue> values = new TreeMap<>();
+        values.put(":version", value(after.version()));
+        values.put(":format", value(MappingItems.FORMAT));
+        values.put(":mapping", MappingItems.encode(after));
+        AttributeValue needed = Reservation.neededFor(old, mapping).orElse(null);
+        if (old.equals(Optional.of(mapping))) {
+            // Tags are of no concern to consumers.
+            table.write(ifUnchanged(before, key(mapping), update, values), saved, refused);
+        } else if (needed == null) {
+            change(ifUnchanged(before, key(mapping), update, values), saved, refused);
+        } else {
+            values.put(":reserved", needed);
+            Write write =
+                    new Write(
+                            key(mapping),
+                            update,
+                            "#version = :version AND #reserved = :reserved",
+                            values);
+            Consumer<List<Reservation>> found =
+                    all -> admit(mapping, all, () -> change(write, saved, refused), then);
+            table.write(
+                    ifUnchanged(
+                            before,
+                            key(mapping),
+                            "SET #version = :version, #reserved = :reserved",
+                            Map.of(":version", value(after.version()), ":reserved", needed)),
+                    () ->
+                            read(
+                                    mapping.accountId(),
+                                    Optional.empty(),
+                                    new ArrayList<>(),
+                                    found,
+                                    failed),
+                    refused);
+        }
+    }
+
+    /** A reservation raises the version, and its change then raises only the revision. */
+    private static Write ifUnchanged(
+            Optional<StoredMapping> before,
+            ItemKey key,
+            String update,
+            Map<String, AttributeValue> values) {
+        if (before.isEmpty()) {
+            return new Write(key, update, "attribute_not_exists(#mapping)", values);
+        }
+        Map<String, AttributeValue> all = new TreeMap<>(values);
+        all.put(":before", value(before.get().version()));
+        all.put(":revision", value(before.get().mapping().revision()));
+        return new Write(key, update, "#version = :before AND #mapping.#revision = :revision", all);
+    }
+
+    private void read(
+            String accountId,
+            Optional<ItemKey> after,
+            List<Reservation> all,
+            Consumer<List<Reservation>> then,
+            Consumer<ApiError> failed) {
+        table.query(
+                key(accountId, ""),
+                after,
+                page -> {
+                    page.items().forEach(item -> all.addAll(Reservation.in(item)));
+                    if (page.last().isPresent()) {
+                        read(accountId, page.last(), all, then, failed);
+                    } else {
+                        then.accept(all);
+                    }
+                },
+                failed);
+    }
+
+    /** Changes that are in the way are cancelled, since their routers may have died. */
+    private void admit(
+            Mapping mapping, List<Reservation> all, Runnable admitted, Consumer<Outcome> refused) {
+        if (refusal(mapping, all).isEmpty()) {
+            admitted.run();
+            return;
+        }
+        List<Reservation> certain =
+                all.stream()
+                        .filter(it -> it.cancellation().isEmpty() || it.key().equals(key(mapping)))
+                        .toList();
+        Optional<Outcome> refusal = refusal(mapping, certain);
+        cancel(
+                (refusal.isPresent() ? certain : all)
+                        .stream().flatMap(it -> it.cancellation().stream()).iterator(),
+                () -> refused.accept(refusal.orElse(new Outcome.Contended())));
+    }
+
+    /** A reservation that stays is cancelled by the next change that it is in the way of. */
+    private void cancel(Iterator<Write> writes, Runnable done) {
+        if (writes.hasNext()) {
+            table.write(writes.next(), () -> cancel(writes, done), _ -> done.run());
+        } else {
+            done.run();
+        }
+    }
+
+    private static Optional<Outcome> refusal(Mapping mapping, List<Reservation> all) {
+        String pair = Reservation.pair(mapping);
+        for (Reservation other : all) {
+            if (other.pair().equals(pair) && !other.key().equals(key(mapping))) {
+                String uuid = other.key().sort().substring(mapping.accountId().length() + 1);
+                return Optional.of(new Outcome.Duplicate(uuid));
+            }
+        }
+        if (all.stream().mapToLong(Reservation::chars).sum() > FILTER_CHARS_PER_ACCOUNT_MAX) {
+            return Optional.of(new Outcome.FiltersTooLong());
+        }
+        return all.stream().map(Reservation::key).distinct().count() > MAPPINGS_PER_ACCOUNT_MAX
+                ? Optional.of(new Outcome.TooMany())
+                : Optional.empty();
+    }
+
+    /**
+     * Removes a mapping that {@linkplain StoredMapping#isDeleting is being deleted}. It is done,
+     * too, if the mapping is gone already.
+     */
+    public void remove(Mapping mapping, Runnable done, Consumer<ApiError> failed) {
+        change(
+                Write.delete(
+                        key(mapping),
+                        "attribute_not_exists(#mapping) OR #mapping.#transition = :deleting",
+                        Map.of(":deleting", value(StoredMapping.State.DELETING.name()))),
+                done,
+                failed);
+    }
+
+    private void change(Write write, Runnable done, Consumer<ApiError> failed) {
+        Write count = new Write(CHANGES, "ADD #count :one", "", Map.of(":one", value(1)));
+        Runnable countAgain = () -> table.write(count, done, _ -> done.run());
+        table.write(count, () -> table.write(write, countAgain, failed), failed);
+    }
+
+    private static Consumer<ApiError> withoutTable(Runnable missing, Consumer<ApiError> failed) {
+        return error -> {
+            if (error instanceof ApiError.ResourceNotFound) {
+                missing.run();
+            } else {
+                failed.accept(error);
+            }
+        };
+    }
+
+    public static ItemKey key(String accountId, String uuid) {
+        return new ItemKey(MAPPINGS, accountId + "/" + uuid);
+    }
+
+    private static ItemKey key(Mapping mapping) {
+        return key(mapping.accountId(), mapping.uuid());
+    }
+}

@@ -1,0 +1,36 @@
+package dev.stator.router.metering;
+
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.items.Waiter;
+
+/**
+ * The name of what has capacity: a table with its local indexes, or a global index.
+ *
+ * @param index empty for a table
+ */
+public record Resource(String accountId, String table, String index) {
+    /** Stands for all that exceed a bound on the number of resources. No table has this name. */
+    public static final Resource OTHERS = new Resource("", "(others)", "");
+
+    /** Returns whether the cluster itself owns the table, for its canaries. */
+    public boolean isOfProbes() {
+        return Waiter.accountOf(accountId) == Waiter.PROBES;
+    }
+
+    /**
+     * @param owner the identity of the table, or of one of its global indexes
+     */
+    static Resource of(TableDescriptor table, TableId owner) {
+        if (owner.equals(table.id())) {
+            return new Resource(table.accountId(), table.name(), "");
+        }
+        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+            if (index.placement().id().equals(owner)) {
+                return new Resource(table.accountId(), table.name(), index.name());
+            }
+        }
+        return OTHERS;
+    }
+}

@@ -1,0 +1,118 @@
+package dev.stator.router.metering;
+
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.model.error.ThrottlingReason.Limit;
+import dev.stator.protocol.throttling.Consumption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalDouble;
+
+/** The units that one resource has consumed, was refused, and has left for bursts. */
+@SuppressWarnings("EnumOrdinal") // The places are never stored or sent.
+public final class UnitCounts {
+    private static final int ACCESSES = Access.values().length;
+    private static final int LIMITS = Limit.values().length;
+
+    private final double[] consumed = new double[ACCESSES];
+    private final double[] throttledUnits = new double[ACCESSES * LIMITS];
+    private final long[] throttledCalls = new long[ACCESSES * LIMITS];
+
+    /** Not a number where admission has told nothing. */
+    private final double[] burst = new double[ACCESSES];
+
+    /** Units a second; zero on demand. */
+    private final long[] provisioned = new long[ACCESSES];
+
+    UnitCounts() {
+        Arrays.fill(burst, Double.NaN);
+    }
+
+    void consume(Access access, double units) {
+        consumed[access.ordinal()] += units;
+    }
+
+    void throttle(Access access, Limit limit, double units) {
+        throttledUnits[place(access, limit)] += units;
+        throttledCalls[place(access, limit)]++;
+    }
+
+    void noteBurst(Access access, double units) {
+        burst[access.ordinal()] = Math.max(0, units);
+    }
+
+    void noteProvision(Access access, long unitsPerSecond) {
+        provisioned[access.ordinal()] = unitsPerSecond;
+    }
+
+    Consumption.Units told(Access access) {
+        List<Consumption.Throttles> throttles = new ArrayList<>();
+        for (Limit limit : Limit.values()) {
+            if (throttledCalls(access, limit) > 0) {
+                throttles.add(
+                        new Consumption.Throttles(
+                                limit,
+                                throttledCalls(access, limit),
+                                throttledUnits(access, limit)));
+            }
+        }
+        return new Consumption.Units(
+                consumed(access),
+                provisioned[access.ordinal()],
+                burst(access).orElse(-1),
+                throttles);
+    }
+
+    /** Takes what another process has {@linkplain #told told}. */
+    void take(Access access, Consumption.Units told) {
+        consume(access, told.consumed());
+        noteProvision(access, told.provisioned());
+        if (told.burst() >= 0) {
+            noteBurst(access, told.burst());
+        }
+        for (Consumption.Throttles throttles : told.throttles()) {
+            throttledUnits[place(access, throttles.limit())] += throttles.units();
+            throttledCalls[place(access, throttles.limit())] += throttles.calls();
+        }
+    }
+
+    /** Adds later counts. Their bursts and provisions replace the earlier ones. */
+    void add(UnitCounts later) {
+        for (int i = 0; i < ACCESSES; i++) {
+            consumed[i] += later.consumed[i];
+            provisioned[i] = later.provisioned[i];
+            burst[i] = Double.isNaN(later.burst[i]) ? burst[i] : later.burst[i];
+        }
+        for (int i = 0; i < throttledCalls.length; i++) {
+            throttledUnits[i] += later.throttledUnits[i];
+            throttledCalls[i] += later.throttledCalls[i];
+        }
+    }
+
+    public double consumed(Access access) {
+        return consumed[access.ordinal()];
+    }
+
+    /** Returns the least that the refused calls would have cost. */
+    public double throttledUnits(Access access, Limit limit) {
+        return throttledUnits[place(access, limit)];
+    }
+
+    public long throttledCalls(Access access, Limit limit) {
+        return throttledCalls[place(access, limit)];
+    }
+
+    long throttledCalls(Access access) {
+        int first = access.ordinal() * LIMITS;
+        return Arrays.stream(throttledCalls, first, first + LIMITS).sum();
+    }
+
+    public OptionalDouble burst(Access access) {
+        double units = burst[access.ordinal()];
+        return Double.isNaN(units) ? OptionalDouble.empty() : OptionalDouble.of(units);
+    }
+
+    private static int place(Access access, Limit limit) {
+        return access.ordinal() * LIMITS + limit.ordinal();
+    }
+}

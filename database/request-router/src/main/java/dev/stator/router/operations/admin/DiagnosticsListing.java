@@ -1,0 +1,47 @@
+package dev.stator.router.operations.admin;
+
+import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.WatchCall.AskedNode;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.availability.Answer;
+import dev.stator.protocol.availability.Subject;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.operations.context.OperationContext.NodeAnswer;
+import java.util.List;
+import java.util.Optional;
+
+/** Answers DescribeDiagnostics. It needs no quorum. */
+final class DiagnosticsListing {
+    private DiagnosticsListing() {}
+
+    static void describe(WatchCall.DescribeDiagnostics call, OperationContext context) {
+        String name = call.nodeName();
+        CallMembers.bounded("NodeName", name, Subject.NAME_LENGTH_MAX);
+        context.askEachNode(
+                new AdminRequest.ForwardedToWatch(call),
+                answers -> context.answer(new OperatorResponse<>(call, of(name, answers))));
+    }
+
+    private static WatchCall.Diagnostics of(String name, List<NodeAnswer> answers) {
+        Answer missing = Answer.NO_ANSWER;
+        for (NodeAnswer answer : answers) {
+            if (answer.response().orElse(null) instanceof AdminResponse.Diagnostics told
+                    && told.node().equals(name)) {
+                return new WatchCall.Diagnostics(
+                        new AskedNode(name, Answer.ANSWERED.name()),
+                        Optional.of(told.versions()),
+                        Optional.of(told.settings()),
+                        told.metrics());
+            }
+            if (answer.node().name().equals(name)) {
+                missing = WatchOperations.missing(answer);
+            }
+        }
+        return new WatchCall.Diagnostics(
+                new AskedNode(name, missing.name()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+}

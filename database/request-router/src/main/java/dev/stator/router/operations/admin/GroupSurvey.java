@@ -1,0 +1,169 @@
+package dev.stator.router.operations.admin;
+
+import dev.stator.model.admin.GroupCall.Group;
+import dev.stator.model.admin.GroupCall.Replica;
+import dev.stator.model.admin.GroupCall.ReplicaState;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.admin.GroupReport;
+import dev.stator.protocol.admin.MemberReport;
+import dev.stator.protocol.partitions.ReplicaReport;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.router.operations.context.OperationContext.NodeAnswer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What the nodes have said of their replicas of some groups, in one round of questions. It takes
+ * the place of what the control plane remembers, which may be minutes old. Only for a node that
+ * cannot be asked does the control plane's word stand.
+ */
+final class GroupSurvey {
+    /** By name. None of these maps is iterated. */
+    private final Map<String, NodeAnswer> nodes = new HashMap<>();
+
+    private final Map<NodeId, String> names = new HashMap<>();
+    private final Map<Place, ReplicaReport> replicas = new HashMap<>();
+    private final Map<Long, Leader> leaders = new HashMap<>();
+
+    private record Place(long group, String node) {}
+
+    private record Leader(String node, Ballot ballot, ReplicaReport.Leading leading) {}
+
+    GroupSurvey(List<NodeAnswer> answers) {
+        for (NodeAnswer answer : answers) {
+            String name = answer.node().name();
+            nodes.put(name, answer);
+            names.put(answer.node().node(), name);
+            if (answer.response().orElse(null) instanceof AdminResponse.Replicas(var reports)) {
+                reports.forEach(report -> add(name, report));
+            }
+        }
+    }
+
+    private void add(String node, ReplicaReport report) {
+        long group = report.group().value();
+        replicas.put(new Place(group, node), report);
+        // Two nodes claim a group where its leader changed between their answers.
+        report.leading()
+                .ifPresent(leading ->
+                        leaders.merge(
+                                group,
+                                new Leader(node, report.leaderBallot(), leading),
+                                (one, other) ->
+                                        one.ballot().isAbove(other.ballot()) ? one : other));
+    }
+
+    /**
+     * Returns the name of the group's leader, or an empty one.
+     *
+     * @param reported the leader that the control plane knows
+     */
+    String leader(long group, String reported) {
+        Leader leader = leaders.get(group);
+        if (leader != null) {
+            return leader.node();
+        }
+        return nodes.containsKey(reported) && cannotBeAsked(reported) ? reported : "";
+    }
+
+    private boolean cannotBeAsked(String node) {
+        NodeAnswer answer = nodes.get(node);
+        return answer == null
+                || answer.response()
+                        .filter(told -> !(told instanceof AdminResponse.Replicas))
+                        .isPresent();
+    }
+
+    /**
+     * Returns how a group is.
+     *
+     * @param earlier a member keeps up if it has what was committed by this survey, which may be
+     *     the present one
+     */
+    Group judge(GroupReport reported, GroupSurvey earlier) {
+        long group = reported.group();
+        Leader leader = leaders.get(group);
+        if (leader == null) {
+            return withoutLeadersWord(reported);
+        }
+        long goalLsn = earlier.leaders.getOrDefault(group, leader).leading().committedLsn();
+        List<Replica> members = new ArrayList<>();
+        for (ReplicaReport.MemberLag lag : leader.leading().members()) {
+            NodeId id = lag.member().node();
+            String node = Objects.requireNonNullElseGet(names.get(id), id::toString);
+            ReplicaState state = ownState(group, node, lag.member().role());
+            ReplicaReport own = replicas.get(new Place(group, node));
+            boolean keepsUp =
+                    leader.leading().lastLsn() - lag.missingEntries() >= goalLsn
+                            && (own == null || own.leaderBallot().equals(leader.ballot()));
+            if (!keepsUp
+                    && (state == ReplicaState.OK
+                            || state == ReplicaState.LACKS_RECORDS
+                            || state == ReplicaState.UNKNOWN)) {
+                state = ReplicaState.BEHIND;
+            }
+            long missing =
+                    state == ReplicaState.MISSING
+                            ? leader.leading().lastLsn()
+                            : lag.missingEntries();
+            members.add(replica(node, lag.member().role(), missing, state));
+        }
+        return new Group(Long.toUnsignedString(group), reported.table(), leader.node(), members);
+    }
+
+    /**
+     * The group has no leader, or one that cannot be asked how its members keep up. The reported
+     * lag decides no state: it includes the writes that were on their way.
+     */
+    private Group withoutLeadersWord(GroupReport reported) {
+        String leader = leader(reported.group(), reported.leader());
+        List<Replica> members = new ArrayList<>();
+        for (MemberReport member : reported.members()) {
+            ReplicaState state = ownState(reported.group(), member.node(), member.role());
+            if (!leader.isEmpty() && (state == ReplicaState.OK || state == ReplicaState.UNKNOWN)) {
+                ReplicaReport own = replicas.get(new Place(reported.group(), member.node()));
+                boolean followsNobody = own != null && own.leaderBallot().equals(Ballot.NONE);
+                state = followsNobody ? ReplicaState.BEHIND : ReplicaState.UNKNOWN;
+            }
+            members.add(replica(member.node(), member.role(), member.missingEntries(), state));
+        }
+        return new Group(
+                Long.toUnsignedString(reported.group()), reported.table(), leader, members);
+    }
+
+    /** Returns what follows from the member's own answer. */
+    private ReplicaState ownState(long group, String node, Member.Role role) {
+        NodeAnswer answer = nodes.get(node);
+        if (answer == null || cannotBeAsked(node)) {
+            return ReplicaState.UNKNOWN;
+        }
+        ReplicaReport report = replicas.get(new Place(group, node));
+        if (report == null) {
+            return answer.response().isEmpty() ? ReplicaState.AWAY : ReplicaState.MISSING;
+        }
+        return switch (report.content()) {
+            case WHOLE -> ReplicaState.OK;
+            case INCOMPLETE -> role == Member.Role.LOG ? ReplicaState.OK : ReplicaState.INCOMPLETE;
+            case LACKS_RECORDS -> ReplicaState.LACKS_RECORDS;
+            case DAMAGED -> ReplicaState.DAMAGED;
+            case STOPPED -> ReplicaState.STOPPED;
+        };
+    }
+
+    /** In an idle group the last confirmation of a member that is gone would read as no lag. */
+    private static Replica replica(
+            String node, Member.Role role, long missing, ReplicaState state) {
+        long atLeast =
+                switch (state) {
+                    case OK, LACKS_RECORDS, DAMAGED, UNKNOWN -> 0;
+                    case BEHIND, INCOMPLETE, MISSING, STOPPED, AWAY -> 1;
+                };
+        return new Replica(node, role.name(), Math.max(missing, atLeast), Optional.of(state));
+    }
+}

@@ -1,0 +1,119 @@
+package dev.stator.router.operations.admin;
+
+import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.WatchCall.AskedNode;
+import dev.stator.model.admin.WatchCall.Datapoint;
+import dev.stator.model.admin.WatchCall.MeteringNode;
+import dev.stator.model.admin.WatchCall.MetricData;
+import dev.stator.model.admin.WatchCall.RunningProcess;
+import dev.stator.model.admin.WatchCall.Series;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.admin.MetricSeries;
+import dev.stator.protocol.availability.Answer;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.router.metering.MetricHistory;
+import dev.stator.router.metering.MetricHistory.Resolution;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.operations.context.OperationContext.NodeAnswer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Answers DescribeNodeMetrics and DescribeTableMetrics, from what each process has in memory. */
+final class MetricListing {
+    private static final int NAME_LENGTH_MAX = 255;
+
+    private record Label(String index, String name) {}
+
+    private final Resolution resolution;
+    private final long nowSecond;
+
+    /** The sums over the processes, by the second in which a step began. */
+    private final SortedMap<Label, SortedMap<Long, Double>> sums =
+            new TreeMap<>(Comparator.comparing(Label::index).thenComparing(Label::name));
+
+    private MetricListing(int seconds, OperationContext context) {
+        this.resolution =
+                Resolution.reaching(
+                        CallMembers.within("Seconds", seconds, 1, MetricHistory.SECONDS_MAX));
+        this.nowSecond = TimeUnit.MILLISECONDS.toSeconds(context.arrivedAtMillis());
+    }
+
+    static void describe(WatchCall.DescribeNodeMetrics call, OperationContext context) {
+        String name = CallMembers.bounded("NodeName", call.nodeName(), NAME_LENGTH_MAX);
+        MetricListing listing = new MetricListing(call.seconds(), context);
+        context.askEachNode(
+                new AdminRequest.ForwardedToWatch(call),
+                answers ->
+                        context.answer(
+                                new OperatorResponse<>(call, listing.ofNode(name, answers))));
+    }
+
+    static void describe(WatchCall.DescribeTableMetrics call, OperationContext context) {
+        MetricListing listing = new MetricListing(call.seconds(), context);
+        CallMembers.bounded("Account", call.account(), NAME_LENGTH_MAX);
+        CallMembers.bounded("Table", call.table(), NAME_LENGTH_MAX);
+        context.askEachNode(
+                new AdminRequest.ForwardedToWatch(call),
+                answers -> context.answer(new OperatorResponse<>(call, listing.ofTable(answers))));
+    }
+
+    private WatchCall.NodeMetrics ofNode(String name, List<NodeAnswer> answers) {
+        CallMembers.require(!name.isEmpty(), "NodeName must not be empty");
+        NodeAnswer answer = answers.getFirst();
+        Optional<RunningProcess> process = Optional.empty();
+        if (answer.response().orElse(null) instanceof AdminResponse.NodeMetrics told) {
+            CallMembers.require(told.process().isPresent(), "No node is called '" + name + "'");
+            process = told.process();
+            told.series().forEach(this::add);
+        }
+        return new WatchCall.NodeMetrics(
+                asked(name, answer, process.isPresent()), answer.node().rpc(), process, data());
+    }
+
+    /** Only routers count the requests of clients, so no other node is missed. */
+    private WatchCall.TableMetrics ofTable(List<NodeAnswer> answers) {
+        List<MeteringNode> nodes = new ArrayList<>();
+        for (NodeAnswer answer : answers) {
+            String name = answer.node().name();
+            if (answer.response().orElse(null) instanceof AdminResponse.TableMetrics told) {
+                told.series().forEach(this::add);
+                if (answer.node().has(NodeRole.ROUTER)) {
+                    Optional<Long> since = Optional.of(nowSecond - told.uptimeSeconds());
+                    nodes.add(new MeteringNode(asked(name, answer, true), since, told.isFull()));
+                }
+            } else if (answer.node().has(NodeRole.ROUTER)) {
+                nodes.add(new MeteringNode(asked(name, answer, false), Optional.empty(), false));
+            }
+        }
+        return new WatchCall.TableMetrics(data(), nodes);
+    }
+
+    private static AskedNode asked(String name, NodeAnswer answer, boolean hasAnswered) {
+        return new AskedNode(
+                name, (hasAnswered ? Answer.ANSWERED : WatchOperations.missing(answer)).name());
+    }
+
+    private void add(MetricSeries series) {
+        SortedMap<Long, Double> steps =
+                sums.computeIfAbsent(
+                        new Label(series.index(), series.name()), _ -> new TreeMap<>());
+        series.points().forEach(point -> steps.merge(point.second(), point.value(), Double::sum));
+    }
+
+    private MetricData data() {
+        List<Series> series = new ArrayList<>();
+        sums.forEach((label, steps) -> {
+            List<Datapoint> points = new ArrayList<>();
+            steps.forEach((second, sum) -> points.add(new Datapoint(second, sum)));
+            series.add(new Series(label.name(), CallMembers.unlessEmpty(label.index()), points));
+        });
+        return new MetricData(
+                resolution.fromSecond(nowSecond), nowSecond, resolution.stepSeconds(), series);
+    }
+}

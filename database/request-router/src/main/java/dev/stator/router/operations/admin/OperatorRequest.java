@@ -1,0 +1,113 @@
+package dev.stator.router.operations.admin;
+
+import dev.stator.api.catalogue.IamAction;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.model.admin.ArchiveCall;
+import dev.stator.model.admin.CapacityCall;
+import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.GroupCall;
+import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.LinkCall;
+import dev.stator.model.admin.NodeCall;
+import dev.stator.model.admin.OperatorCall;
+import dev.stator.model.admin.PolicyCall;
+import dev.stator.model.admin.RegionCall;
+import dev.stator.model.admin.ReplicationCall;
+import dev.stator.model.admin.ScrubCall;
+import dev.stator.model.admin.WatchCall;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.IamResource;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.operations.globaltables.LinkPauses;
+import dev.stator.router.operations.globaltables.Reconciliation;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An operator's call, with its row of the catalogue. Auto-admin answers a {@link ControlCall}. The
+ * router makes the other answers from what auto-admin and the nodes say.
+ */
+public record OperatorRequest(Operation operation, OperatorCall<?> call) implements ApiRequest {
+    @Override
+    public void start(OperationContext context) {
+        bind(context);
+        switch (call) {
+            case ControlCall<?> forwarded -> ForwardedCalls.answer(forwarded, context);
+            case NodeCall.ListNodes list -> NodeListing.list(list, context);
+            case NodeCall.DrainNode drain -> NodeListing.change(drain, drain.nodeName(), context);
+            case NodeCall.RemoveNode remove ->
+                    NodeListing.change(remove, remove.nodeName(), context);
+            case NodeCall.ReplaceNode replace ->
+                    NodeListing.change(replace, replace.nodeName(), context);
+            case GroupCall.ListGroups list -> GroupListing.list(list, context);
+            case GroupCall.ListPartitions list -> PartitionListing.list(list, context);
+            case GroupCall.DescribeHeat describe -> PartitionListing.heat(describe, context);
+            case RegionCall.RemoveRegion remove -> RegionRemoval.start(remove, context);
+            case RegionCall.AcceptRemoval accept -> RegionRemoval.accept(accept, context);
+            case RegionCall.ReconcileRegion reconcile ->
+                    Reconciliation.start(
+                            reconcile,
+                            context,
+                            page -> context.answer(new OperatorResponse<>(reconcile, page)));
+            case ScrubCall.ListScrubs list -> ScrubListing.list(list, context);
+            case ReplicationCall.ListReplication list -> ReplicationListing.list(list, context);
+            case ReplicationCall.VerifyReplication verify ->
+                    ReplicationListing.verify(verify, context);
+            case WatchCall.DescribeDiagnostics describe ->
+                    DiagnosticsListing.describe(describe, context);
+            case WatchCall.DescribeAvailability describe ->
+                    WatchOperations.describe(describe, context);
+            case WatchCall.ListAlarms list -> AlarmListing.list(list, context);
+            case WatchCall.DescribeNodeMetrics describe ->
+                    MetricListing.describe(describe, context);
+            case WatchCall.DescribeTableMetrics describe ->
+                    MetricListing.describe(describe, context);
+            case CapacityCall.DescribeCapacity describe ->
+                    CapacityListing.describe(describe, context);
+            case CapacityCall.ConfigureThrottling configure ->
+                    ThrottlingOperations.configure(configure, context);
+            case ArchiveCall.DescribeArchive describe ->
+                    ArchiveOperations.describe(describe, context);
+
+            case LinkCall.PauseReplication pause ->
+                    LinkPauses.change(
+                            pause,
+                            context,
+                            links -> context.answer(new OperatorResponse<>(pause, links)));
+            // Only the server has the credentials. It takes this answer as the permission to
+            // explain.
+            case PolicyCall.ExplainAccess explain ->
+                    context.answer(
+                            new OperatorResponse<>(
+                                    explain,
+                                    new PolicyCall.AccessExplanation(
+                                            "", List.of(), Optional.of("Not explained"))));
+            case JobCall.ListJobs list -> JobOperations.list(list, context);
+            case JobCall.CancelJob cancel -> JobOperations.cancel(cancel, context);
+            case JobCall.RestoreArchivedTable restore -> JobOperations.restore(restore, context);
+            case JobCall.RestoreCluster restore -> ClusterRestoreOperation.start(restore, context);
+        }
+    }
+
+    /**
+     * A call is about the whole cluster. Actions that begin with List or Describe change nothing.
+     */
+    private void bind(OperationContext context) {
+        boolean onlyLooks =
+                call instanceof CapacityCall.ConfigureThrottling configure && configure.onlyReads();
+        context.bind(
+                onlyLooks ? IamAction.DESCRIBE_THROTTLING : operation.action(),
+                IamResource.Wildcard.ALL);
+        if (startsScrub()) {
+            context.bind(IamAction.START_SCRUB, IamResource.Wildcard.ALL);
+        }
+    }
+
+    private boolean startsScrub() {
+        return switch (call) {
+            case ScrubCall.ListScrubs list -> list.checkFiles() || !list.passesAfter().isEmpty();
+            case ArchiveCall.DescribeArchive describe -> describe.checkObjects();
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,250 @@
+package dev.stator.router.operations.context;
+
+import dev.stator.api.catalogue.IamAction;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.RequestContext;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.policy.Principal;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.throttling.Quotas;
+import dev.stator.replication.GroupId;
+import dev.stator.router.transactions.ReadOutcome;
+import dev.stator.router.transactions.ReadTransaction;
+import dev.stator.router.transactions.WriteOutcome;
+import dev.stator.router.transactions.WriteTransaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What an operation may ask of the request router that runs it. Each question is answered exactly
+ * once, later and by the router's owner thread; the router does the routing, the retries and the
+ * deadline. An operation keeps its state in itself, and ends by one call of {@code answer} or
+ * {@code fail}; answers that come after that are not delivered. An {@code ApiException} that comes
+ * out of one of its steps ends it as {@code fail} does.
+ */
+public interface OperationContext extends RequestContext {
+
+    /** The caller as a denial names it: the account's root, unless the credentials declare it. */
+    default String callerArn() {
+        return Principal.asArn(accountId());
+    }
+
+    /** The quotas of that account. */
+    Quotas quotas();
+
+    /** Whether the answer to a write tells its units in the indexes; not below feature level 9. */
+    boolean leadersCountIndexes();
+
+    /** The feature level that is in force. */
+    int featureLevel();
+
+    TriggerRules triggerRules();
+
+    /** Returns the link to other regions. Its calls end with the request's deadline. */
+    Peers peers();
+
+    /** Binds a resource with the action of the operation's row. */
+    void bind(IamResource resource);
+
+    /**
+     * Declares that the request performs an action on a resource, which has to be authorized. An
+     * operation binds a table before it looks it up, and all its resources before its first call.
+     * The router holds the table, every call and the answer back until it has decided on all
+     * bindings so far. A denial ends the request.
+     */
+    default void bind(IamAction action, IamResource resource) {
+        bind(action, resource, RequestKeys.NONE);
+    }
+
+    /** Binds a resource for which the request has condition keys of its own. */
+    void bind(IamAction action, IamResource resource, RequestKeys keys);
+
+    /** A denied one of {@link RequestKeys#parts}. */
+    record Denial(RequestKeys part, ApiError error) {}
+
+    /**
+     * Hands over the denied parts in their order, once all bindings are decided. The operation must
+     * then neither call for them nor tell anything of their tables. It takes them after its last
+     * look-up: a denial that is not taken ends the request at its next call, answer or error.
+     */
+    default void takeDenials(Consumer<List<Denial>> then) {
+        then.accept(List.of());
+    }
+
+    /**
+     * Tells whether the first binding would still be allowed if its resource had this policy. A
+     * Deny that is about other resources ends the request.
+     *
+     * @param isNew false for a policy that is restored, which a strict server accepts too
+     */
+    default void tryPolicy(String document, boolean isNew, Consumer<Boolean> then) {
+        then.accept(true);
+    }
+
+    /** Tells whether such a binding would end the request. It binds nothing. */
+    default boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
+        return false;
+    }
+
+    /** The cluster's region; empty where it has none, so that each caller chooses one. */
+    default Optional<String> fixedRegion() {
+        return Optional.of(region());
+    }
+
+    /** The caller's user or role, as the condition key aws:PrincipalArn has it. */
+    default String principalArn() {
+        return callerArn();
+    }
+
+    /** Whether ARNs of a region name tables of this cluster. */
+    boolean isOwnRegion(String region);
+
+    /** The time since the arrival of the request. */
+    long elapsedNanos();
+
+    /**
+     * Looks the table up in the routing metadata; empty where the account has no such table that
+     * takes requests. It may lack its partitions.
+     */
+    void findTable(String tableName, Consumer<Optional<TableDescriptor>> then);
+
+    /** Looks up the partition of a table that a group holds; empty where that is not known. */
+    void findPartition(
+            TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then);
+
+    /**
+     * The group that holds a key, as far as the router knows without asking: it does once a call
+     * with a key of that partition was served.
+     */
+    Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key);
+
+    /** Sends a read or write of one item to the partition that holds the key. */
+    <R extends PartitionResponse.Served> void call(
+            TableDescriptor table,
+            PlacementKey key,
+            PartitionRequest<R> request,
+            Consumer<Outcome<R>> then);
+
+    /**
+     * Makes the calls of a batch. Its writes to one partition may travel and be logged together.
+     */
+    default void together(Runnable calls) {
+        calls.run();
+    }
+
+    /**
+     * Sends a range read to the partition where it begins: at its low end if forward, else at its
+     * high end.
+     *
+     * @param read the table's identity, or that of its index which is read
+     * @param before what the page has cost in earlier partitions
+     */
+    void callRange(
+            TableDescriptor table,
+            TableId read,
+            PartitionRequest.Range request,
+            PageCharge before,
+            Consumer<RangeOutcome> then);
+
+    /**
+     * Reads what a partition adds to a stream, wherever its changes are.
+     *
+     * @param partition as it is, or as it was when the stream ended
+     */
+    void readStreamShard(
+            PartitionDescriptor partition,
+            PartitionRequest.ReadChanges request,
+            ShardReadRules rules,
+            Consumer<Outcome<PartitionResponse.ToReadChanges>> then);
+
+    /** Writes several items, all of them or none. */
+    void write(WriteTransaction transaction, Consumer<WriteOutcome> then);
+
+    /** Reads several items as they are at one moment. */
+    void read(ReadTransaction transaction, Consumer<ReadOutcome> then);
+
+    /** Sends a request to the control plane. {@code NotLeader} is never delivered. */
+    void callAdmin(AdminRequest request, Consumer<AdminResponse> then);
+
+    /**
+     * Asks every node that the router knows, or only the one that the request names. The answer of
+     * the router's own node comes first.
+     */
+    void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then);
+
+    /**
+     * Runs another request on this router, with the key of the server itself. It binds its own
+     * resources, and goes on if this request ends first.
+     *
+     * @param start that of the other request
+     */
+    void runInternally(
+            String accountId,
+            Operation operation,
+            Consumer<OperationContext> start,
+            Consumer<ApiResponse> answered,
+            Consumer<ApiError> failed);
+
+    /** The longest round trip between two zones; zero if they are near each other. */
+    default long roundTripNanos() {
+        return 0;
+    }
+
+    /**
+     * Takes memory for what the operation keeps of a search's pages. The router does so for all
+     * else.
+     *
+     * @throws ApiException if there is none
+     */
+    default void reserve(long bytes) {}
+
+    /** Goes on after a pause, unless the request has ended by then. */
+    void after(long nanos, Runnable then);
+
+    void answer(ApiResponse response);
+
+    void fail(ApiError error);
+
+    /**
+     * What one node has answered.
+     *
+     * @param response empty where the node is away; {@code Failed} where it could not be asked
+     */
+    record NodeAnswer(ClusterNode node, Optional<AdminResponse> response) {}
+
+    /** What came of a call. */
+    sealed interface Outcome<R extends PartitionResponse.Served> {
+        record Served<R extends PartitionResponse.Served>(R response) implements Outcome<R> {}
+
+        /**
+         * @param nothingDone false where a write may have taken place all the same
+         */
+        record Failed<R extends PartitionResponse.Served>(ApiError error, boolean nothingDone)
+                implements Outcome<R> {}
+    }
+
+    /** What came of a range call. */
+    sealed interface RangeOutcome {
+        /**
+         * @param continueAt where the next partition of the asked range begins (forward: its first
+         *     key; backward: the exclusive upper bound of what remains); empty where this partition
+         *     was the last one
+         */
+        record Served(PartitionResponse.Page page, Optional<PlacementKey> continueAt)
+                implements RangeOutcome {}
+
+        record Failed(ApiError error) implements RangeOutcome {}
+    }
+}

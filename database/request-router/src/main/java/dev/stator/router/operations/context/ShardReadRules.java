@@ -1,0 +1,26 @@
+package dev.stator.router.operations.context;
+
+/**
+ * What the read of a stream shard does when nodes lack records.
+ *
+ * @param isPatient whether it waits for a silent node that may have what the others lack
+ */
+public record ShardReadRules(boolean isPatient, UnknownRest unknownRest) {
+    /** For a table that exists, and a reader that may miss nothing. */
+    public static final ShardReadRules EXACT = new ShardReadRules(true, UnknownRest.PENDING);
+
+    /** What it means if no node knows anything of a closed shard beyond the reader's position. */
+    public enum UnknownRest {
+        /** The table exists, and its replicas have yet to apply the rest. */
+        PENDING,
+
+        /** The table is deleted, and its replicas have logged where they end. That is gone too. */
+        LOST,
+
+        /**
+         * The table was deleted below feature level 11. Its change logs may end with their last
+         * record, so the rest is taken to have none.
+         */
+        EMPTY
+    }
+}

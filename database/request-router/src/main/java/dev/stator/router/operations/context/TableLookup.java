@@ -1,0 +1,25 @@
+package dev.stator.router.operations.context;
+
+import dev.stator.api.rules.Refusal;
+import dev.stator.model.table.TableDescriptor;
+import java.util.function.Consumer;
+
+/** Finds the tables of requests that read and write items. */
+public final class TableLookup {
+    private TableLookup() {}
+
+    /** Goes on with the table; without one, or with one that is still being made, it fails. */
+    public static void find(
+            OperationContext context, TableReference reference, Consumer<TableDescriptor> then) {
+        reference.checkReach(context);
+        context.findTable(
+                reference.name(),
+                found -> {
+                    TableDescriptor table = found.orElseThrow(Refusal::noSuchTable);
+                    if (!table.servesItems()) {
+                        throw Refusal.noSuchTable();
+                    }
+                    then.accept(table);
+                });
+    }
+}

@@ -1,0 +1,70 @@
+package dev.stator.router.operations.globaltables;
+
+import static dev.stator.api.rules.SharedTables.globalOf;
+
+import dev.stator.model.admin.ReplicationCall.EndedTable;
+import dev.stator.model.admin.ReplicationCall.Lag;
+import dev.stator.model.admin.ReplicationCall.PeerRegion;
+import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.globaltables.Receipts;
+import dev.stator.protocol.globaltables.Receipts.Receipt;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Judges how far a table is behind its other regions, alike for listings and alarms. */
+public final class Staleness {
+    /** What is normal where the replicator has not said it, as below feature level 11. */
+    private static final long NORMAL_MILLIS_MAX = 216_000;
+
+    /** A table is stale this far above the normal staleness. */
+    private static final long STALE_MILLIS = 45_000;
+
+    /** A later time was given by a clock that was ahead. */
+    private static final long SKEW_MILLIS = 2_000;
+
+    private Staleness() {}
+
+    public static PeerRegion judged(
+            PeerRegion peer, Receipts receipts, TableDescriptor table, long nowMillis) {
+        boolean isNew =
+                globalOf(table)
+                        .replicaIn(peer.region())
+                        .filter(it -> it.status() == GlobalTable.Status.CREATING)
+                        .isPresent();
+        if (table.isNewReplica() || (isNew && peer.receivedUpTo().isEmpty())) {
+            return peer.withLag(Lag.NONE);
+        }
+        Optional<Long> receivedMillis =
+                peer.receivedUpTo()
+                        .map(Instant::toEpochMilli)
+                        .filter(millis -> millis <= nowMillis + SKEW_MILLIS);
+        long millis = Math.max(0, nowMillis - receivedMillis.orElse(table.completeSinceMillis()));
+        Receipt receipt =
+                receipts.of(peer.region())
+                        .orElse(new Receipt(peer.region(), true, NORMAL_MILLIS_MAX));
+        boolean isCaughtUp =
+                receivedMillis.isPresent()
+                        && peer.state().isWorking()
+                        && !receipt.isRecovering()
+                        && millis <= receipt.normalMillis();
+        return peer.withLag(
+                new Lag(
+                        Optional.of(millis),
+                        millis > receipt.normalMillis() + STALE_MILLIS,
+                        isCaughtUp));
+    }
+
+    /** Returns the table if it has become regional, and no operator has accepted that. */
+    public static Optional<EndedTable> endOf(TableDescriptor table) {
+        GlobalTable.Former former = table.settings().former();
+        Optional<String> endedBy = Optional.of(former.endedBy()).filter(it -> !it.isEmpty());
+        return table.status() != TableStatus.DELETING
+                        && (endedBy.isPresent() || former.isIncomplete())
+                ? Optional.of(
+                        new EndedTable(
+                                table.accountId(), table.name(), endedBy, former.isIncomplete()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,262 @@
+package dev.stator.router.operations.items;
+
+import dev.stator.api.shapes.BatchGetItemResponse;
+import dev.stator.api.shapes.KeysAndAttributes;
+import dev.stator.model.Item;
+import dev.stator.model.capacity.ConsumedCapacity;
+import dev.stator.model.capacity.ReadKind;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
+import dev.stator.model.expression.Projection;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.router.operations.capacity.CapacityReport;
+import dev.stator.router.operations.context.FanOut;
+import dev.stator.router.operations.context.ItemAccess;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.operations.context.OperationContext.Outcome;
+import dev.stator.router.operations.context.TableLookup;
+import dev.stator.router.operations.context.TableReference;
+import dev.stator.router.operations.expressions.ExpressionForm;
+import dev.stator.router.operations.expressions.Projections;
+import dev.stator.router.operations.expressions.ScalarKeys;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads up to a hundred items of any tables (API reference, BatchGetItem). Keys whose item could
+ * not be read, or did not fit into the answer, come back as unprocessed; if none could be read, the
+ * first error is the answer.
+ */
+public final class BatchGetItemOperation {
+    static final int MAX_KEYS = 100;
+
+    private final BatchGetItemRequest request;
+    private final OperationContext context;
+    private final List<OfTable> tables = new ArrayList<>();
+    private final List<Read> reads = new ArrayList<>();
+    private final ResponseRoom room = new ResponseRoom();
+    private @Nullable ApiError firstError;
+
+    private BatchGetItemOperation(BatchGetItemRequest request, OperationContext context) {
+        this.request = request;
+        this.context = context;
+    }
+
+    /** The part of the request that is about one table. */
+    private final class OfTable implements ItemAccess.Source {
+        final TableReference reference;
+        final KeysAndAttributes asked;
+        final Optional<Projection> projection;
+        ConsumedCapacity consumed;
+
+        OfTable(String given, KeysAndAttributes asked, Optional<Projection> projection) {
+            reference = TableReference.parse(given);
+            this.asked = asked;
+            this.projection = projection;
+            consumed = ConsumedCapacity.none(given);
+        }
+
+        @Override
+        public ItemAccess access() {
+            return new ItemAccess(asked.keys(), request.returnConsumedCapacity())
+                    .reading(Optional.empty(), projection);
+        }
+    }
+
+    /** The read of one key. */
+    private static final class Read {
+        final OfTable ofTable;
+        final TableDescriptor table;
+        final Item key;
+        final PlacementKey placedAt;
+        boolean processed;
+        Optional<Item> item = Optional.empty();
+
+        Read(OfTable ofTable, TableDescriptor table, Item key) {
+            this.ofTable = ofTable;
+            this.table = table;
+            this.key = key;
+            placedAt = table.key().placementKey(key);
+        }
+    }
+
+    public static void start(BatchGetItemRequest request, OperationContext context) {
+        BatchGetItemOperation operation = new BatchGetItemOperation(request, context);
+        operation.check();
+        operation.tables.forEach(
+                table -> context.bind(context.operation().action(), table.reference, table));
+        operation.findTables(0);
+    }
+
+    private void check() {
+        if (request.requestItems().isEmpty()) {
+            throw ApiException.validation(Messages.requestItemsRequired("BatchGetItem"));
+        }
+        checkForms();
+        int keys = 0;
+        for (Map.Entry<String, KeysAndAttributes> entry : request.requestItems().entrySet()) {
+            KeysAndAttributes asked = entry.getValue();
+            Optional<Projection> projection =
+                    Projections.compile(asked.projection(), asked.expressionAttributes());
+            tables.add(new OfTable(entry.getKey(), asked, projection));
+            keys += asked.keys().size();
+        }
+        if (keys > MAX_KEYS) {
+            throw ApiException.validation(Messages.tooManyItems("BatchGetItem"));
+        }
+        for (OfTable ofTable : tables) {
+            if (ofTable.asked.repeatsKeys()) {
+                throw ApiException.validation(Messages.DUPLICATE_KEYS);
+            }
+        }
+    }
+
+    /** The two forms do not mix, not even across tables. */
+    private void checkForms() {
+        Optional<String> expression = Optional.empty();
+        Optional<List<String>> attributes = Optional.empty();
+        for (KeysAndAttributes asked : request.requestItems().values()) {
+            Projections.checkForm(asked.projection(), asked.expressionAttributes());
+            expression = expression.or(asked.projection()::expression);
+            attributes = attributes.or(asked.projection()::attributesToGet);
+        }
+        new ExpressionForm()
+                .legacy("AttributesToGet", attributes)
+                .expression("ProjectionExpression", expression)
+                .check(dev.stator.api.shapes.ExpressionAttributes.NONE);
+    }
+
+    private void findTables(int index) {
+        if (index == tables.size()) {
+            FanOut.run(reads.size(), this::read, this::answer);
+            return;
+        }
+        OfTable ofTable = tables.get(index);
+        TableLookup.find(
+                context,
+                ofTable.reference,
+                table -> {
+                    addReads(ofTable, table);
+                    findTables(index + 1);
+                });
+    }
+
+    private void addReads(OfTable ofTable, TableDescriptor table) {
+        ofTable.projection.ifPresent(kept -> ScalarKeys.check(table, kept.paths()));
+        // A key that is written in two ways is read once, as the service does.
+        for (Item key : new LinkedHashSet<>(ofTable.asked.keys())) {
+            table.key().validateKey(key);
+            reads.add(new Read(ofTable, table, key));
+        }
+    }
+
+    private void read(int index, Runnable whenDone) {
+        Read read = reads.get(index);
+        if (room.isFull(context.knownGroup(read.table, read.placedAt))) {
+            whenDone.run();
+            return;
+        }
+        PartitionRequest.Get get =
+                new PartitionRequest.Get(
+                        read.placedAt,
+                        read.ofTable.asked.consistentRead(),
+                        read.ofTable.projection);
+        context.call(
+                read.table,
+                get.key(),
+                get,
+                outcome -> {
+                    switch (outcome) {
+                        case Outcome.Served(
+                                        PartitionResponse.Got(
+                                                Optional<Item> item,
+                                                int sizeBytes)) ->
+                                got(read, item, sizeBytes);
+                        case Outcome.Served(PartitionResponse.Refused(ApiError error, int _)) ->
+                                failed(error);
+                        case Outcome.Failed(ApiError error, boolean ignored) -> failed(error);
+                    }
+                    whenDone.run();
+                });
+    }
+
+    private void got(Read read, Optional<Item> item, int sizeBytes) {
+        if (!room.take(context.knownGroup(read.table, read.placedAt), sizeBytes)) {
+            return;
+        }
+        read.processed = true;
+        read.item = item;
+        read.ofTable.consumed =
+                read.ofTable.consumed.plus(
+                        CapacityReport.ofRead(
+                                read.ofTable.reference,
+                                sizeBytes,
+                                ReadKind.of(read.ofTable.asked.consistentRead())));
+    }
+
+    private void failed(ApiError error) {
+        if (firstError == null) {
+            firstError = error;
+        }
+    }
+
+    private void answer() {
+        SequencedMap<String, List<Item>> responses = new LinkedHashMap<>();
+        SequencedMap<String, List<Item>> unprocessed = new LinkedHashMap<>();
+        boolean anyProcessed = false;
+        for (Read read : reads) {
+            String table = read.ofTable.reference.given();
+            if (read.processed) {
+                anyProcessed = true;
+                read.item.ifPresent(item ->
+                        responses.computeIfAbsent(table, name -> new ArrayList<>()).add(item));
+            } else {
+                unprocessed.computeIfAbsent(table, name -> new ArrayList<>()).add(read.key);
+            }
+        }
+        if (!anyProcessed && firstError != null) {
+            context.fail(firstError);
+            return;
+        }
+        answer(responses, unprocessed);
+    }
+
+    private void answer(
+            SequencedMap<String, List<Item>> responses,
+            SequencedMap<String, List<Item>> unprocessed) {
+        SequencedMap<String, List<Item>> ofAllTables = new LinkedHashMap<>();
+        SequencedMap<String, KeysAndAttributes> toRetry = new LinkedHashMap<>();
+        List<ConsumedCapacity> consumed = new ArrayList<>();
+        for (OfTable ofTable : tables) {
+            String table = ofTable.reference.given();
+            ofAllTables.put(table, responses.getOrDefault(table, Collections.emptyList()));
+            List<Item> keys = unprocessed.get(table);
+            if (keys != null) {
+                toRetry.put(
+                        table,
+                        new KeysAndAttributes(
+                                keys,
+                                ofTable.asked.projection(),
+                                ofTable.asked.consistentRead(),
+                                ofTable.asked.expressionAttributes()));
+            }
+            consumed.add(ofTable.consumed);
+        }
+        context.answer(
+                new BatchGetItemResponse(
+                        ofAllTables,
+                        toRetry,
+                        CapacityReport.of(request.returnConsumedCapacity(), consumed)));
+    }
+}

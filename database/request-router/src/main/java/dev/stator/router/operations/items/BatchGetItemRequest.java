@@ -1,0 +1,33 @@
+package dev.stator.router.operations.items;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.KeysAndAttributes;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+import java.util.Collections;
+import java.util.SequencedMap;
+
+/**
+ * Reads items of any tables.
+ *
+ * @param requestItems what is asked, by table name or ARN as given
+ */
+public record BatchGetItemRequest(
+        SequencedMap<String, KeysAndAttributes> requestItems,
+        ReturnConsumedCapacity returnConsumedCapacity)
+        implements ApiRequest {
+    public BatchGetItemRequest {
+        requestItems = Collections.unmodifiableSequencedMap(requestItems);
+    }
+
+    @Override
+    public Operation operation() {
+        return Operation.BATCH_GET_ITEM;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        BatchGetItemOperation.start(this, context);
+    }
+}

@@ -1,0 +1,28 @@
+package dev.stator.router.operations.items;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ExpressionAttributes;
+import dev.stator.api.shapes.WriteCondition;
+import dev.stator.api.shapes.WriteReturns;
+import dev.stator.model.Item;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+
+/** Deletes an item. */
+public record DeleteItemRequest(
+        String tableName,
+        Item key,
+        WriteCondition condition,
+        ExpressionAttributes expressionAttributes,
+        WriteReturns returns)
+        implements ApiRequest {
+    @Override
+    public Operation operation() {
+        return Operation.DELETE_ITEM;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        DeleteItemOperation.start(this, context);
+    }
+}

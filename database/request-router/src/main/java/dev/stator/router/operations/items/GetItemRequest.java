@@ -1,0 +1,29 @@
+package dev.stator.router.operations.items;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ExpressionAttributes;
+import dev.stator.api.shapes.ReadProjection;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.model.Item;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+
+/** Reads one item. {@code expressionAttributes} has no values: the API has none here. */
+public record GetItemRequest(
+        String tableName,
+        Item key,
+        ReadProjection projection,
+        boolean consistentRead,
+        ExpressionAttributes expressionAttributes,
+        ReturnConsumedCapacity returnConsumedCapacity)
+        implements ApiRequest {
+    @Override
+    public Operation operation() {
+        return Operation.GET_ITEM;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        GetItemOperation.start(this, context);
+    }
+}

@@ -1,0 +1,28 @@
+package dev.stator.router.operations.items;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ExpressionAttributes;
+import dev.stator.api.shapes.WriteCondition;
+import dev.stator.api.shapes.WriteReturns;
+import dev.stator.model.Item;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+
+/** Creates an item or replaces it as a whole. */
+public record PutItemRequest(
+        String tableName,
+        Item item,
+        WriteCondition condition,
+        ExpressionAttributes expressionAttributes,
+        WriteReturns returns)
+        implements ApiRequest {
+    @Override
+    public Operation operation() {
+        return Operation.PUT_ITEM;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        PutItemOperation.start(this, context);
+    }
+}

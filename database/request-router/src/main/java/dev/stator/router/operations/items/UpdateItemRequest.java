@@ -1,0 +1,30 @@
+package dev.stator.router.operations.items;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ExpressionAttributes;
+import dev.stator.api.shapes.ItemUpdate;
+import dev.stator.api.shapes.WriteCondition;
+import dev.stator.api.shapes.WriteReturns;
+import dev.stator.model.Item;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+
+/** Changes an item, or creates it. */
+public record UpdateItemRequest(
+        String tableName,
+        Item key,
+        ItemUpdate update,
+        WriteCondition condition,
+        ExpressionAttributes expressionAttributes,
+        WriteReturns returns)
+        implements ApiRequest {
+    @Override
+    public Operation operation() {
+        return Operation.UPDATE_ITEM;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        UpdateItemOperation.start(this, context);
+    }
+}

@@ -1,0 +1,22 @@
+package dev.stator.router.operations.queries;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.QueryKeyCondition;
+import dev.stator.api.shapes.RangeRead;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+
+/** Reads items of one partition key, in the order of their sort key. */
+public record QueryRequest(
+        String tableName, QueryKeyCondition keyCondition, boolean scanIndexForward, RangeRead read)
+        implements ApiRequest {
+    @Override
+    public Operation operation() {
+        return Operation.QUERY;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        QueryOperation.start(this, context);
+    }
+}

@@ -1,0 +1,29 @@
+package dev.stator.router.operations.queries;
+
+import dev.stator.api.shapes.RangeRead;
+import dev.stator.model.Item;
+import dev.stator.model.expression.Condition;
+import dev.stator.model.expression.Projection;
+import dev.stator.router.operations.context.ItemAccess;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What of the evaluated items a Query or Scan returns.
+ *
+ * @param filtersItems whether the filter sees the whole item where a local index has only a part of
+ *     it; that of a scan sees what the index has
+ */
+public record ReadExpressions(
+        Optional<Condition> filter, Optional<Projection> projection, boolean filtersItems) {
+
+    /** Returns the access of a read whose Select has been checked. */
+    ItemAccess access(RangeRead read, List<Item> keys) {
+        ItemAccess access =
+                new ItemAccess(keys, read.returnConsumedCapacity())
+                        .reading(read.indexName(), projection)
+                        .where(filter);
+        read.select().ifPresent(select -> access.selecting(select.orRefuse()));
+        return access;
+    }
+}

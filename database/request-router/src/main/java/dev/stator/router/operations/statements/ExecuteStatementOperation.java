@@ -1,0 +1,80 @@
+package dev.stator.router.operations.statements;
+
+import dev.stator.api.shapes.ExecuteStatementResponse;
+import dev.stator.api.shapes.StatementText;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.partiql.BoundStatement;
+import dev.stator.model.partiql.Statement;
+import dev.stator.router.operations.context.OperationContext;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Runs a statement (API reference, ExecuteStatement). */
+public final class ExecuteStatementOperation {
+    private final ExecuteStatementRequest request;
+    private final OperationContext context;
+    private final ItemStatement.Manner manner;
+    private final long binding;
+
+    private ExecuteStatementOperation(ExecuteStatementRequest request, OperationContext context) {
+        this.request = request;
+        this.context = context;
+        StatementText text = request.statement();
+        manner = ItemStatement.Manner.of(text, request.returnConsumedCapacity());
+        binding = NextToken.binding(text.statement(), text.parameters());
+    }
+
+    public static void start(ExecuteStatementRequest request, OperationContext context) {
+        BoundStatement bound = bind(request.statement(), Statement::parseAlone);
+        StatementAccess.bind(bound, request.statement(), 0, context);
+        new ExecuteStatementOperation(request, context).run(bound);
+    }
+
+    /**
+     * Reads a statement; a parameter that is no value is refused before anything else.
+     *
+     * @throws ApiException (validation)
+     */
+    public static BoundStatement bind(StatementText text, Function<String, Statement> parse) {
+        text.badParameter()
+                .ifPresent(error -> {
+                    throw new ApiException(error);
+                });
+        return BoundStatement.bind(parse.apply(text.statement()), text.parameters());
+    }
+
+    private void run(BoundStatement statement) {
+        switch (statement) {
+            case BoundStatement.Select select ->
+                    SelectStatement.plan(select, manner.consistentRead(), context, this::select);
+            default ->
+                    ItemStatement.ofWrite(
+                            statement, context, write -> write.run(context, manner, this::answer));
+        }
+    }
+
+    private void select(SelectStatement select) {
+        Optional<ItemStatement> ofOneItem = select.ofOneItem();
+        if (ofOneItem.isPresent()) {
+            request.nextToken().ifPresent(token -> NextToken.decode(token, binding));
+            ofOneItem.get().run(context, manner, this::answer);
+            return;
+        }
+        select.read(
+                new SelectStatement.Page(
+                        manner.consistentRead(),
+                        request.nextToken().map(token -> NextToken.decode(token, binding)),
+                        request.limit(),
+                        request.returnConsumedCapacity()),
+                this::answer);
+    }
+
+    private void answer(StatementResult result) {
+        context.answer(
+                new ExecuteStatementResponse(
+                        result.items(),
+                        result.next().map(next -> next.encode(binding)),
+                        result.lastKey(),
+                        result.consumedCapacity()));
+    }
+}

@@ -1,0 +1,390 @@
+package dev.stator.router.operations.statements;
+
+import dev.stator.api.rules.IndexKeyRules;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.ReturnItemCollectionMetrics;
+import dev.stator.api.shapes.ReturnValue;
+import dev.stator.api.shapes.ReturnValuesOnConditionCheckFailure;
+import dev.stator.api.shapes.StatementText;
+import dev.stator.api.shapes.WriteReturns;
+import dev.stator.model.Item;
+import dev.stator.model.capacity.ReadKind;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.expression.Condition;
+import dev.stator.model.expression.DocumentPath;
+import dev.stator.model.expression.KeyAttributes;
+import dev.stator.model.expression.UpdateExpression;
+import dev.stator.model.partiql.BoundStatement;
+import dev.stator.model.partiql.Columns;
+import dev.stator.model.partiql.KeyEqualities;
+import dev.stator.model.partiql.Statement.Returning;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.validation.ValueRules;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionRequest.Change;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.router.operations.capacity.CapacityReport;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.operations.context.OperationContext.Outcome;
+import dev.stator.router.operations.context.TableLookup;
+import dev.stator.router.operations.context.TableReference;
+import dev.stator.router.operations.expressions.ScalarKeys;
+import dev.stator.router.operations.items.ItemWrite;
+import dev.stator.router.operations.transactions.BoundWrite;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** A statement about one item of a table, ready to be run. */
+final class ItemStatement {
+    /** What an INSERT answers where there is such an item. */
+    static final ApiError DUPLICATE =
+            new ApiError.DuplicateItem("Duplicate primary key exists in table");
+
+    private final TableReference reference;
+    private final TableDescriptor table;
+    private final Item key;
+    private final Action action;
+    private double failedUnits;
+
+    private ItemStatement(
+            TableReference reference, TableDescriptor table, Item key, Action action) {
+        this.reference = reference;
+        this.table = table;
+        this.key = key;
+        this.action = action;
+    }
+
+    /** What is done with the item. */
+    private sealed interface Action {
+        record Read(Optional<Columns> columns) implements Action {}
+
+        /**
+         * @param updated what an update that returns what it modified has changed
+         */
+        record Write(
+                Change change,
+                Optional<Condition> condition,
+                ReturnValue returned,
+                Optional<UpdateExpression> updated)
+                implements Action {}
+
+        /**
+         * The service finds out what is wrong when it comes to the item: a batch names its table.
+         */
+        record Refused(ApiError reason) implements Action {}
+    }
+
+    /** What running it takes and gives. */
+    record Manner(
+            boolean consistentRead,
+            ReturnValuesOnConditionCheckFailure onFailure,
+            ReturnConsumedCapacity returnConsumedCapacity) {
+        static Manner of(StatementText text, ReturnConsumedCapacity returnConsumedCapacity) {
+            return new Manner(
+                    text.consistentRead(), text.returnValuesOnFailure(), returnConsumedCapacity);
+        }
+    }
+
+    Item key() {
+        return key;
+    }
+
+    TableDescriptor table() {
+        return table;
+    }
+
+    TableReference reference() {
+        return reference;
+    }
+
+    /** Returns the write units that it has consumed if it has failed on its item, else zero. */
+    double failedUnits() {
+        return failedUnits;
+    }
+
+    /** The read of the item with a key. */
+    static ItemStatement read(
+            TableReference reference, TableDescriptor table, Item key, Optional<Columns> columns) {
+        return new ItemStatement(reference, table, key, new Action.Read(columns));
+    }
+
+    /** One that is refused when it is run. */
+    static ItemStatement refused(
+            TableReference reference, TableDescriptor table, ApiException reason) {
+        return new ItemStatement(reference, table, Item.EMPTY, new Action.Refused(reason.error()));
+    }
+
+    /** Whether it comes to nothing, so that there is no item. */
+    boolean isRefused() {
+        return action instanceof Action.Refused;
+    }
+
+    /** Finds the table of a write, and what it does there; errors end the operation. */
+    static void ofWrite(
+            BoundStatement statement, OperationContext context, Consumer<ItemStatement> then) {
+        if (statement instanceof BoundStatement.Insert(var _, Item item)) {
+            ValueRules.checkSize(item);
+        }
+        TableReference reference = TableReference.parse(statement.source().table());
+        TableLookup.find(
+                context, reference, table -> then.accept(ofWrite(statement, reference, table)));
+    }
+
+    private static ItemStatement ofWrite(
+            BoundStatement statement, TableReference reference, TableDescriptor table) {
+        if (statement.source().index().isPresent()) {
+            throw ApiException.validation("This operation is not supported on an index");
+        }
+        if (statement instanceof BoundStatement.Insert insert) {
+            insert.checkKey(KeyAttributes.of(table.key()));
+        }
+        Optional<KeyEqualities> where =
+                split(
+                        statement,
+                        clause -> {
+                            KeyAttributes key = KeyAttributes.of(table.key());
+                            KeyEqualities equalities = KeyEqualities.of(clause, key);
+                            equalities.checkTypes(key);
+                            return equalities;
+                        });
+        try {
+            return bind(statement, where, reference, table);
+        } catch (ApiException refused) {
+            return refused(reference, table, refused);
+        }
+    }
+
+    /** A transaction is cancelled by a key that is not right, whatever is wrong with it. */
+    static ItemStatement inTransaction(
+            BoundStatement statement, TableReference reference, TableDescriptor table) {
+        Optional<KeyEqualities> where =
+                split(
+                        statement,
+                        clause -> {
+                            KeyAttributes key = KeyAttributes.of(table.key());
+                            if (KeyEqualities.misfits(clause, key)) {
+                                throw StatementsInTransactions.misfit();
+                            }
+                            return KeyEqualities.ofWrite(clause, key)
+                                    .orElseThrow(StatementsInTransactions::misfit);
+                        });
+        return bind(statement, where, reference, table);
+    }
+
+    /** What the WHERE clause says; empty for an INSERT, which has none. */
+    private static Optional<KeyEqualities> split(
+            BoundStatement statement, Function<Optional<Condition>, KeyEqualities> split) {
+        return switch (statement) {
+            case BoundStatement.Insert _ -> Optional.empty();
+            case BoundStatement.Update update -> Optional.of(split.apply(update.where()));
+            case BoundStatement.Delete delete -> Optional.of(split.apply(delete.where()));
+            case BoundStatement.Select _, BoundStatement.Exists _ -> throw noWrite(statement);
+        };
+    }
+
+    private static ItemStatement bind(
+            BoundStatement statement,
+            Optional<KeyEqualities> where,
+            TableReference reference,
+            TableDescriptor table) {
+        return switch (statement) {
+            case BoundStatement.Insert insert -> insert(insert, reference, table);
+            case BoundStatement.Update update ->
+                    update(update, where.orElseThrow(), reference, table);
+            case BoundStatement.Delete delete ->
+                    delete(delete, where.orElseThrow(), reference, table);
+            case BoundStatement.Select _, BoundStatement.Exists _ -> throw noWrite(statement);
+        };
+    }
+
+    private static IllegalArgumentException noWrite(BoundStatement statement) {
+        return new IllegalArgumentException("no write: " + statement);
+    }
+
+    private static ItemStatement insert(
+            BoundStatement.Insert insert, TableReference reference, TableDescriptor table) {
+        Item item = insert.item();
+        table.key().validateItem(item);
+        IndexKeyRules.checkItem(table, item);
+        Condition isNew = new Condition.AttributeNotExists(anyKey(table));
+        return new ItemStatement(
+                reference,
+                table,
+                table.key().keyOf(item),
+                new Action.Write(
+                        new Change.Put(item),
+                        Optional.of(isNew),
+                        ReturnValue.NONE,
+                        Optional.empty()));
+    }
+
+    /** There has to be an item. */
+    private static ItemStatement update(
+            BoundStatement.Update statement,
+            KeyEqualities where,
+            TableReference reference,
+            TableDescriptor table) {
+        UpdateExpression update = statement.update();
+        table.key().validateKey(where.key());
+        KeyAttributes.of(table.key()).refuseInStatement(update);
+        ScalarKeys.checkStatement(table, where.condition());
+        IndexKeyRules.checkUpdate(table, update);
+        ScalarKeys.check(table, update.paths());
+        Condition exists = new Condition.AttributeExists(anyKey(table));
+        return new ItemStatement(
+                reference,
+                table,
+                where.key(),
+                new Action.Write(
+                        new Change.Update(
+                                where.key(), update, IndexKeyRules.written(table, update)),
+                        where.condition()
+                                .<Condition>map(rest -> new Condition.And(List.of(exists, rest)))
+                                .or(() -> Optional.of(exists)),
+                        returned(statement.returning()),
+                        Optional.of(update)));
+    }
+
+    /** If there is no item, a condition is not looked at. */
+    private static ItemStatement delete(
+            BoundStatement.Delete statement,
+            KeyEqualities where,
+            TableReference reference,
+            TableDescriptor table) {
+        table.key().validateKey(where.key());
+        ScalarKeys.checkStatement(table, where.condition());
+        Condition isMissing = new Condition.AttributeNotExists(anyKey(table));
+        return new ItemStatement(
+                reference,
+                table,
+                where.key(),
+                new Action.Write(
+                        new Change.Delete(),
+                        where.condition().map(rest -> new Condition.Or(List.of(isMissing, rest))),
+                        returned(statement.returning()),
+                        Optional.empty()));
+    }
+
+    private static DocumentPath anyKey(TableDescriptor table) {
+        return DocumentPath.of(table.key().partitionKey().name());
+    }
+
+    static ReturnValue returned(Optional<Returning> returning) {
+        if (returning.isEmpty()) {
+            return ReturnValue.NONE;
+        }
+        return switch (returning.get()) {
+            case ALL_OLD -> ReturnValue.ALL_OLD;
+            case ALL_NEW -> ReturnValue.ALL_NEW;
+            case MODIFIED_OLD -> ReturnValue.UPDATED_OLD;
+            case MODIFIED_NEW -> ReturnValue.UPDATED_NEW;
+        };
+    }
+
+    /** A write as an action of a transaction. */
+    BoundWrite bound(boolean itemOnFailure) {
+        if (!(action instanceof Action.Write write)) {
+            throw new IllegalStateException("no write");
+        }
+        return new BoundWrite(
+                reference,
+                table,
+                key,
+                Optional.of(write.change()),
+                write.condition(),
+                itemOnFailure);
+    }
+
+    /** Runs it; errors end the operation. */
+    void run(OperationContext context, Manner manner, Consumer<StatementResult> then) {
+        switch (action) {
+            case Action.Read read -> read(read, context, manner, then);
+            case Action.Write write -> write(write, context, manner, then);
+            case Action.Refused(ApiError reason) -> context.fail(reason);
+        }
+    }
+
+    private void read(
+            Action.Read read,
+            OperationContext context,
+            Manner manner,
+            Consumer<StatementResult> then) {
+        PartitionRequest.Get get =
+                new PartitionRequest.Get(
+                        table.key().placementKey(key),
+                        manner.consistentRead(),
+                        read.columns().map(Columns::projection));
+        context.call(
+                table,
+                get.key(),
+                get,
+                outcome -> {
+                    switch (outcome) {
+                        case Outcome.Served(
+                                        PartitionResponse.Got(
+                                                Optional<Item> item,
+                                                int sizeBytes)) ->
+                                then.accept(
+                                        StatementResult.of(
+                                                item.map(found -> row(read, found)),
+                                                CapacityReport.of(
+                                                        manner.returnConsumedCapacity(),
+                                                        CapacityReport.ofRead(
+                                                                reference,
+                                                                sizeBytes,
+                                                                ReadKind.of(
+                                                                        manner
+                                                                                .consistentRead())))));
+                        case Outcome.Served(PartitionResponse.Refused(ApiError error, int _)) ->
+                                context.fail(error);
+                        case Outcome.Failed(ApiError error, boolean ignored) -> context.fail(error);
+                    }
+                });
+    }
+
+    private static Item row(Action.Read read, Item found) {
+        return read.columns().map(columns -> columns.of(found)).orElse(found);
+    }
+
+    private void write(
+            Action.Write write,
+            OperationContext context,
+            Manner manner,
+            Consumer<StatementResult> then) {
+        WriteReturns returns =
+                new WriteReturns(
+                        write.returned(),
+                        manner.returnConsumedCapacity(),
+                        ReturnItemCollectionMetrics.NONE);
+        ItemWrite itemWrite =
+                new ItemWrite(context, reference, table, returns)
+                        .chargingFailure(charge -> failedUnits = charge.units());
+        if (write.change() instanceof Change.Put) {
+            itemWrite.failingWith(DUPLICATE);
+        }
+        itemWrite.send(
+                key,
+                write.change(),
+                write.condition(),
+                manner.onFailure(),
+                result ->
+                        then.accept(
+                                StatementResult.of(
+                                        returned(write, result), result.consumedCapacity())));
+    }
+
+    private static Optional<Item> returned(Action.Write write, ItemWrite.Result result) {
+        return switch (write.returned()) {
+            case NONE -> Optional.empty();
+            case ALL_OLD -> result.before();
+            case ALL_NEW -> result.after();
+            case UPDATED_OLD ->
+                    write.updated().flatMap(u -> u.updated(result.before().orElse(null)));
+            case UPDATED_NEW ->
+                    write.updated().flatMap(u -> u.updated(result.after().orElse(null)));
+        };
+    }
+}

@@ -1,0 +1,438 @@
+package dev.stator.router.operations.tables;
+
+import static dev.stator.api.rules.SharedTables.globalOf;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.rules.ChangeAdmission;
+import dev.stator.api.rules.ReplicaChanges;
+import dev.stator.api.rules.ReplicaDecisions;
+import dev.stator.api.rules.ReplicaRules;
+import dev.stator.api.rules.SharedTables;
+import dev.stator.api.shapes.ReplicaUpdate;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
+import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.GlobalTable.Replica;
+import dev.stator.model.table.ReplicaOverrides;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.globaltables.PeerAnswer;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.ReplicaChange;
+import dev.stator.protocol.messages.LinkCodec;
+import dev.stator.protocol.tables.TableChange;
+import dev.stator.protocol.tables.TableContents;
+import dev.stator.router.operations.context.ControlPlane;
+import dev.stator.router.operations.context.FanOut;
+import dev.stator.router.operations.context.IamResource;
+import dev.stator.router.operations.context.OperationContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out a client's change that concerns other regions. It first asks all replicas, and
+ * refuses if one is unreachable, unless it changes the capacity. Then it brings the change to the
+ * replica that decides on it, and applies the result here, so that the answer shows it.
+ */
+public final class GlobalChanges {
+    /** A change of capacity waits so long for the other regions. */
+    private static final long ALONE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final OperationContext context;
+    private final TableDescriptor table;
+    private final BiConsumer<TableDescriptor, TableContents> answer;
+
+    /** What the peers have answered, by region. */
+    private final Map<String, PeerAnswer.Description> told = new TreeMap<>();
+
+    /** What is made here if another region cannot be reached; null for a change that needs all. */
+    private @Nullable ReplicaChange alone;
+
+    private boolean isAlone;
+
+    private GlobalChanges(
+            OperationContext context,
+            TableDescriptor table,
+            BiConsumer<TableDescriptor, TableContents> answer) {
+        this.context = context;
+        this.table = table;
+        this.answer = answer;
+    }
+
+    /** Changes a table, which may be regional or global. */
+    static void update(
+            OperationContext context,
+            String name,
+            TableChange change,
+            BiConsumer<TableDescriptor, TableContents> answer) {
+        call(
+                context,
+                new AdminRequest.UpdateTable(context.accountId(), name, change),
+                answer,
+                global -> {
+                    if (context.operation() == Operation.UPDATE_TIME_TO_LIVE) {
+                        // The service asks for this one setting in every region.
+                        for (Replica peer : globalOf(global.table).peers()) {
+                            ControlPlane.bindReplica(
+                                    context,
+                                    context.operation().action(),
+                                    new IamResource.Replica(peer.region(), name, false));
+                        }
+                    }
+                    Runnable admission =
+                            () ->
+                                    ChangeAdmission.check(
+                                            global.table.withStatus(global.table.shownStatus()),
+                                            change);
+                    global.changeSetting(new ReplicaChange.Setting(change), admission);
+                });
+    }
+
+    /** Deletes a table, which may be regional or global. */
+    static void delete(
+            OperationContext context,
+            String name,
+            BiConsumer<TableDescriptor, TableContents> answer) {
+        call(
+                context,
+                new AdminRequest.DeleteTable(context.accountId(), name),
+                answer,
+                global -> global.askPeers(() -> global.change(new ReplicaChange.Delete())));
+    }
+
+    private static void call(
+            OperationContext context,
+            AdminRequest request,
+            BiConsumer<TableDescriptor, TableContents> answer,
+            Consumer<GlobalChanges> ifGlobal) {
+        context.callAdmin(
+                request,
+                response -> {
+                    if (response instanceof AdminResponse.IsGlobal(TableDescriptor table)) {
+                        ifGlobal.accept(new GlobalChanges(context, table, answer));
+                    } else {
+                        ControlPlane.take(context, response, answer, context::fail);
+                    }
+                });
+    }
+
+    static void updateReplicas(
+            OperationContext context,
+            String name,
+            List<ReplicaUpdate> updates,
+            BiConsumer<TableDescriptor, TableContents> answer) {
+        ControlPlane.call(
+                context,
+                new AdminRequest.DescribeTable(context.accountId(), name),
+                table -> new GlobalChanges(context, table, answer).updateReplicas(updates));
+    }
+
+    private void updateReplicas(List<ReplicaUpdate> updates) {
+        ReplicaUpdate first = updates.getFirst();
+        if (table.isRestoring()
+                || (table.isBeingFilled() && first.kind() != ReplicaUpdate.Kind.DELETE)) {
+            throw new ApiException(
+                    new ApiError.ResourceNotFound(
+                            Messages.RESOURCE_NOT_FOUND
+                                    + ": Table: "
+                                    + table.name()
+                                    + " not found"));
+        }
+        ReplicaUpdates.checkRegions(updates, table.settings(), context);
+        if (context.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
+            throw new ApiException(FeatureLevel.notYet(FeatureLevel.GLOBAL_TABLES));
+        }
+        switch (first.kind()) {
+            case CREATE ->
+                    new GlobalChanges(
+                                    context,
+                                    table,
+                                    (made, contents) ->
+                                            answer.accept(without(first.region(), made), contents))
+                            .create(new ReplicaChange.Create(first.region(), first.overrides()));
+            case UPDATE -> {
+                SequencedMap<String, ReplicaOverrides> byRegion = new TreeMap<>();
+                updates.forEach(each ->
+                        byRegion.merge(each.region(), each.overrides(), ReplicaOverrides::plus));
+                changeSetting(new ReplicaChange.Update(byRegion), () -> {});
+            }
+            case DELETE ->
+                    askPeers(() ->
+                            deleteIn(globalOf(table).replicaIn(first.region()).orElseThrow()));
+            case DISASSOCIATE -> askPeers(() -> change(new ReplicaChange.Disassociate()));
+        }
+    }
+
+    /** The service's answer to a Create does not list the new replica yet. */
+    private static TableDescriptor without(String region, TableDescriptor table) {
+        GlobalTable global = globalOf(table);
+        List<Replica> others =
+                global.replicas().stream().filter(each -> !each.region().equals(region)).toList();
+        return ReplicaChanges.with(table, global.withReplicas(others))
+                .withStatus(TableStatus.UPDATING);
+    }
+
+    /** Names the table and a peer for a call from the table's region. */
+    public static PeerCall.Target target(TableDescriptor table, Replica peer) {
+        return new PeerCall.Target(
+                table.accountId(), table.name(), ReplicaChanges.idOf(table), peer.id());
+    }
+
+    /**
+     * Only peers that were seen at the feature level of failback, or are new, take a change of
+     * capacity later.
+     *
+     * @param admission throws if the state of the replicas does not admit the change
+     */
+    private void changeSetting(ReplicaChange.Decision decision, Runnable admission) {
+        if (context.featureLevel() < FeatureLevel.FAILBACK
+                || !ReplicaDecisions.mayBeAlone(decision)
+                || !globalOf(table).peers().stream()
+                        .allMatch(peer ->
+                                peer.reachedGeneration() > 0
+                                        || peer.status() == GlobalTable.Status.CREATING)) {
+            admission.run();
+        } else {
+            alone = new ReplicaChange.ChangeAlone(decision);
+            context.after(
+                    ALONE_AFTER_NANOS,
+                    () -> {
+                        if (told.size() < globalOf(table).peers().size()) {
+                            changeAlone();
+                        }
+                    });
+        }
+        askPeers(() -> {
+            admission.run();
+            decide(decision);
+        });
+    }
+
+    private void changeAlone() {
+        if (!isAlone) {
+            isAlone = true;
+            change(Objects.requireNonNull(alone));
+        }
+    }
+
+    private void failUnlessAlone(ApiError cause, ApiError error) {
+        if (alone != null && cause instanceof ApiError.ServiceUnavailable) {
+            changeAlone();
+        } else if (!isAlone) {
+            context.fail(error);
+        }
+    }
+
+    private void askPeers(Runnable then) {
+        List<Replica> peers =
+                table.settings().global() == null ? List.of() : globalOf(table).peers();
+        FanOut.run(
+                peers.size(),
+                (index, done) -> {
+                    Replica peer = peers.get(index);
+                    context.peers()
+                            .call(
+                                    peer.region(),
+                                    new PeerCall.DescribeReplica(target(table, peer)),
+                                    description -> {
+                                        told.put(peer.region(), description);
+                                        if (!isAlone) {
+                                            done.run();
+                                        }
+                                    },
+                                    error ->
+                                            failUnlessAlone(
+                                                    error,
+                                                    ReplicaRules.unreachable(peer.region(), error)
+                                                            .error()));
+                },
+                then);
+    }
+
+    private void create(ReplicaChange.Create create) {
+        TableDescriptor preview =
+                ReplicaDecisions.added(table, context.region(), create, context.arrivedAtMillis());
+        askPeers(() ->
+                check(
+                        preview,
+                        globalOf(preview).replicas().getLast(),
+                        () -> decide(create),
+                        context::fail));
+    }
+
+    /** Asks whether a region would create the replica. */
+    private void check(
+            TableDescriptor source,
+            Replica replica,
+            Runnable accepted,
+            Consumer<ApiError> refused) {
+        context.peers()
+                .call(
+                        replica.region(),
+                        new PeerCall.CheckReplica(target(source, replica), SharedTables.of(source)),
+                        _ -> accepted.run(),
+                        error -> {
+                            if (error instanceof ApiError.Validation
+                                    || error instanceof ApiError.LimitExceeded) {
+                                refused.accept(error);
+                            } else {
+                                context.fail(
+                                        ReplicaRules.unreachable(replica.region(), error).error());
+                            }
+                        });
+    }
+
+    private void decide(ReplicaChange.Decision decision) {
+        GlobalTable global = table.settings().global();
+        if (global == null) {
+            change(new ReplicaChange.Decide(0, context.region(), decision));
+            return;
+        }
+        // A first replica that is behind, as after a restore, refuses this generation.
+        long generation = global.generation();
+        for (Replica peer : global.peers()) {
+            generation = Math.max(generation, generationOf(peer));
+        }
+        checkRounds(global);
+        if (global.decides()) {
+            change(new ReplicaChange.Decide(generation, global.region(), decision));
+            return;
+        }
+        Replica first = global.replicas().getFirst();
+        ask(
+                first,
+                new PeerCall.ChangeTable(target(table, first), generation, decision),
+                decided -> note(new ReplicaChange.Follow(decided)));
+    }
+
+    /** A region from old copies would seed a new replica with items that have been deleted. */
+    private void checkRounds(GlobalTable global) {
+        SortedMap<Long, String> regions = new TreeMap<>(Map.of(global.round(), global.region()));
+        told.forEach((region, description) -> {
+            if (description instanceof PeerAnswer.Replica replica) {
+                regions.put(globalOf(replica.table()).round(), region);
+            }
+        });
+        if (regions.lastKey() - regions.firstKey() > 1) {
+            throw ApiException.validation(
+                    "The global table cannot be changed while its replica in "
+                            + regions.get(regions.firstKey())
+                            + " is from old copies. Disassociate that replica to keep the items that only it has, or delete it");
+        }
+    }
+
+    private long generationOf(Replica peer) {
+        PeerAnswer.Description description = told.get(peer.region());
+        if (description instanceof PeerAnswer.Replica replica) {
+            return globalOf(SharedTables.checked(replica.table())).generation();
+        }
+        if (description instanceof PeerAnswer.Missing
+                && peer.status() == GlobalTable.Status.CREATING) {
+            return 0;
+        }
+        throw description instanceof PeerAnswer.Missing
+                ? ApiException.validation(
+                        "The global table cannot be changed while its replica in "
+                                + peer.region()
+                                + " is missing. Delete that replica with ReplicaUpdates")
+                : ReplicaRules.changing(table);
+    }
+
+    /**
+     * A replica that is missing, or that its region refuses to create, is only taken off the list.
+     * A new replica may do that only if no other is left to seed it.
+     */
+    private void deleteIn(Replica replica) {
+        ReplicaChange removal = new ReplicaChange.Remove(replica.id());
+        PeerAnswer.Description description = told.get(replica.region());
+        if (description instanceof PeerAnswer.Replica described) {
+            ReplicaDecisions.checkQuiet(table);
+            GlobalTable theirs = globalOf(SharedTables.checked(described.table()));
+            if (globalOf(table).isRefusedBy(theirs)) {
+                throw ReplicaRules.refused(context.region());
+            }
+            PeerCall.Target target = target(table, replica);
+            ask(
+                    replica,
+                    theirs.intent() == null
+                            ? new PeerCall.DeleteReplica(target)
+                            : new PeerCall.DeleteReplicaOnce(target, context.arrivedAtMillis()),
+                    _ -> note(new ReplicaChange.Mark(replica.id(), GlobalTable.Status.DELETING)));
+        } else if (!(description instanceof PeerAnswer.Missing)
+                || (table.isBeingFilled()
+                        && told.values().stream().anyMatch(PeerAnswer.Replica.class::isInstance))) {
+            throw ReplicaRules.changing(table);
+        } else if (replica.status() == GlobalTable.Status.CREATING) {
+            check(
+                    table,
+                    replica,
+                    () -> context.fail(ReplicaRules.changing(table).error()),
+                    _ -> change(removal));
+        } else {
+            change(removal);
+        }
+    }
+
+    /** Asks a peer for a change, and goes on with its table. A failure leaves the outcome open. */
+    private void ask(Replica peer, PeerCall.Control call, Consumer<TableDescriptor> then) {
+        if (context.featureLevel() < FeatureLevel.FAILBACK) {
+            send(peer, call, then);
+            return;
+        }
+        long highest = 0;
+        for (PeerAnswer.Description description : told.values()) {
+            if (description instanceof PeerAnswer.Replica replica) {
+                highest =
+                        Math.max(
+                                highest,
+                                ReplicaChanges.intentNumberOf(
+                                        globalOf(SharedTables.checked(replica.table()))));
+            }
+        }
+        ControlPlane.call(
+                context,
+                request(new ReplicaChange.Intend(highest + 1, LinkCodec.digestOf(call))),
+                _ -> send(peer, call, then));
+    }
+
+    private void send(Replica peer, PeerCall.Control call, Consumer<TableDescriptor> then) {
+        context.peers()
+                .call(
+                        peer.region(),
+                        call,
+                        description -> {
+                            if (!(description instanceof PeerAnswer.Replica replica)) {
+                                throw ReplicaRules.changing(table);
+                            }
+                            then.accept(replica.table());
+                        },
+                        error -> failUnlessAlone(error, error));
+    }
+
+    private void change(ReplicaChange change) {
+        ControlPlane.describe(context, request(change), answer);
+    }
+
+    /** The change has been made in another region, so it succeeds also if it is noted later. */
+    private void note(ReplicaChange change) {
+        ControlPlane.ask(
+                context, request(change), answer, _ -> answer.accept(table, TableContents.NONE));
+    }
+
+    private AdminRequest request(ReplicaChange change) {
+        return new AdminRequest.ChangeReplicas(
+                table.accountId(), table.name(), ReplicaChanges.idOf(table), change);
+    }
+}

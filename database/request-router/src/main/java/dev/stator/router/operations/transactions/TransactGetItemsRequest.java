@@ -1,0 +1,27 @@
+package dev.stator.router.operations.transactions;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.TransactGetItem;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+import java.util.List;
+
+/** Reads up to a hundred items of any tables, all as they were at one moment. */
+public record TransactGetItemsRequest(
+        List<TransactGetItem> transactItems, ReturnConsumedCapacity returnConsumedCapacity)
+        implements ApiRequest {
+    public TransactGetItemsRequest {
+        transactItems = List.copyOf(transactItems);
+    }
+
+    @Override
+    public Operation operation() {
+        return Operation.TRANSACT_GET_ITEMS;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        TransactGetItemsOperation.start(this, context);
+    }
+}

@@ -1,0 +1,36 @@
+package dev.stator.router.operations.transactions;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.ReturnItemCollectionMetrics;
+import dev.stator.api.shapes.TransactWriteItem;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.context.OperationContext;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Writes up to a hundred items of any tables, all of them or none.
+ *
+ * @param clientRequestToken names the request, so that it is not done twice
+ */
+public record TransactWriteItemsRequest(
+        List<TransactWriteItem> transactItems,
+        Optional<String> clientRequestToken,
+        ReturnConsumedCapacity returnConsumedCapacity,
+        ReturnItemCollectionMetrics returnItemCollectionMetrics)
+        implements ApiRequest {
+    public TransactWriteItemsRequest {
+        transactItems = List.copyOf(transactItems);
+    }
+
+    @Override
+    public Operation operation() {
+        return Operation.TRANSACT_WRITE_ITEMS;
+    }
+
+    @Override
+    public void start(OperationContext context) {
+        TransactWriteItemsOperation.start(this, context);
+    }
+}

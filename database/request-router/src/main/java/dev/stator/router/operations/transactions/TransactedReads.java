@@ -1,0 +1,118 @@
+package dev.stator.router.operations.transactions;
+
+import dev.stator.api.shapes.ConsumedCapacity;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.model.Item;
+import dev.stator.model.capacity.ReadKind;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.CancellationReason;
+import dev.stator.model.error.Messages;
+import dev.stator.router.operations.capacity.CapacityByTable;
+import dev.stator.router.operations.capacity.CapacityReport;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.transactions.ReadOutcome;
+import dev.stator.router.transactions.ReadTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Carries out the reads of a read transaction, bound to their tables: what every operation does
+ * that reads in transactions.
+ */
+public final class TransactedReads {
+    /** What the items of one transaction may add up to, before their projections. */
+    public static final long MAX_BYTES = 4L * 1_024 * 1_024;
+
+    private final OperationContext context;
+    private final List<BoundRead> reads;
+    private final ReturnConsumedCapacity returnConsumedCapacity;
+    private final Continuation then;
+
+    private TransactedReads(
+            OperationContext context,
+            List<BoundRead> reads,
+            ReturnConsumedCapacity returnConsumedCapacity,
+            Continuation then) {
+        this.context = context;
+        this.reads = reads;
+        this.returnConsumedCapacity = returnConsumedCapacity;
+        this.then = then;
+    }
+
+    /**
+     * What the response says.
+     *
+     * @param items in the order of the reads; empty where there is none
+     */
+    public record Done(List<Optional<Item>> items, List<ConsumedCapacity> consumedCapacity) {}
+
+    /** Goes on when all was read. */
+    public interface Continuation {
+        void accept(Done done);
+    }
+
+    /**
+     * Reads; errors, a cancellation among them, end the operation.
+     *
+     * @param reads of distinct items
+     */
+    public static void run(
+            OperationContext context,
+            List<BoundRead> reads,
+            ReturnConsumedCapacity returnConsumedCapacity,
+            Continuation then) {
+        TransactedReads transaction =
+                new TransactedReads(context, reads, returnConsumedCapacity, then);
+        List<ReadTransaction.Read> asked = new ArrayList<>();
+        for (BoundRead read : reads) {
+            asked.add(
+                    new ReadTransaction.Read(read.table(), read.placementKey(), read.projection()));
+        }
+        context.read(new ReadTransaction(asked), transaction::ended);
+    }
+
+    private void ended(ReadOutcome outcome) {
+        switch (outcome) {
+            case ReadOutcome.Read(List<ReadOutcome.Got> items) -> answer(items);
+            case ReadOutcome.Canceled(List<Boolean> conflicts) ->
+                    context.fail(
+                            Cancellation.of(
+                                    conflicts.stream()
+                                            .map(conflict ->
+                                                    conflict
+                                                            ? Cancellation.CONFLICT
+                                                            : CancellationReason.NONE)
+                                            .toList()));
+            case ReadOutcome.Throttled(List<Optional<ApiError>> errors) ->
+                    context.fail(
+                            Cancellation.of(errors.stream().map(TransactedReads::reason).toList()));
+            case ReadOutcome.Failed(ApiError error) -> context.fail(error);
+        }
+    }
+
+    private static CancellationReason reason(Optional<ApiError> throttled) {
+        return throttled
+                .map(error -> CancellationReason.of(Cancellation.codeOf(error), error.message()))
+                .orElse(CancellationReason.NONE);
+    }
+
+    private void answer(List<ReadOutcome.Got> got) {
+        List<Optional<Item>> items = new ArrayList<>();
+        CapacityByTable consumed = new CapacityByTable();
+        long bytes = 0;
+        for (int i = 0; i < got.size(); i++) {
+            ReadOutcome.Got read = got.get(i);
+            items.add(read.item());
+            bytes += read.sizeBytes();
+            consumed.add(
+                    CapacityReport.ofRead(
+                            reads.get(i).reference(), read.sizeBytes(), ReadKind.TRANSACTIONAL));
+        }
+        if (bytes > MAX_BYTES) {
+            context.fail(new ApiError.Validation(Messages.TRANSACTED_READS_TOO_LARGE));
+        } else {
+            then.accept(new Done(items, consumed.report(returnConsumedCapacity)));
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.stator.router.operations.transactions;
+
+import dev.stator.api.shapes.ConsumedCapacity;
+import dev.stator.api.shapes.ItemCollectionMetrics;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.ReturnItemCollectionMetrics;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.capacity.WriteKind;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.CancellationReason;
+import dev.stator.model.error.CancellationReason.Code;
+import dev.stator.model.error.Messages;
+import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.router.operations.capacity.CapacityByTable;
+import dev.stator.router.operations.capacity.CapacityReport;
+import dev.stator.router.operations.capacity.CollectionMetrics;
+import dev.stator.router.operations.capacity.WriteCost;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.transactions.WriteOutcome;
+import dev.stator.router.transactions.WriteOutcome.Answer;
+import dev.stator.router.transactions.WriteTransaction;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * Carries out the actions of a write transaction, bound to their tables: what every operation does
+ * that writes in transactions.
+ */
+public final class TransactedWrites {
+    private final OperationContext context;
+    private final Asked asked;
+    private final Continuation then;
+
+    /** One for each write. */
+    private final List<WriteCost> costs = new ArrayList<>();
+
+    private TransactedWrites(OperationContext context, Asked asked, Continuation then) {
+        this.context = context;
+        this.asked = asked;
+        this.then = then;
+    }
+
+    /**
+     * What is to be done, and what the response is to say.
+     *
+     * @param writes of distinct items
+     * @param token names the request, so that it is not done twice
+     */
+    public record Asked(
+            List<BoundWrite> writes,
+            Optional<String> token,
+            ReturnConsumedCapacity returnConsumedCapacity,
+            ReturnItemCollectionMetrics returnItemCollectionMetrics) {}
+
+    /** What the response says, by the names that the request gave to tables. */
+    public record Done(
+            List<ConsumedCapacity> consumedCapacity,
+            SequencedMap<String, List<ItemCollectionMetrics>> itemCollectionMetrics) {}
+
+    /** Goes on when all was done. */
+    public interface Continuation {
+        void accept(Done done);
+    }
+
+    /** Writes; errors, a cancellation among them, end the operation. */
+    public static void run(OperationContext context, Asked asked, Continuation then) {
+        TransactedWrites transaction = new TransactedWrites(context, asked, then);
+        context.write(transaction.request(), transaction::ended);
+    }
+
+    private WriteTransaction request() {
+        List<WriteTransaction.Write> writes = new ArrayList<>();
+        for (BoundWrite write : asked.writes()) {
+            WriteCost cost = WriteCost.of(context, write.table(), asked.returnConsumedCapacity());
+            costs.add(cost);
+            writes.add(
+                    new WriteTransaction.Write(
+                            write.table(),
+                            write.key(),
+                            write.change(),
+                            write.condition(),
+                            cost.needsImages() && write.change().isPresent(),
+                            write.itemOnFailure()));
+        }
+        return new WriteTransaction(
+                writes,
+                asked.token().map(text -> new WriteTransaction.Token(context.accountId(), text)));
+    }
+
+    private void ended(WriteOutcome outcome) {
+        switch (outcome) {
+            case WriteOutcome.Committed(List<PartitionResponse.Written> written) ->
+                    then.accept(new Done(consumed(written), measured(written)));
+            case WriteOutcome.Repeated(List<WriteOutcome.Sizes> sizes) ->
+                    then.accept(new Done(consumedByRepeating(sizes), new LinkedHashMap<>()));
+            case WriteOutcome.Canceled(List<Answer> answers) ->
+                    context.fail(
+                            Cancellation.of(
+                                    answers.stream().map(TransactedWrites::reason).toList()));
+            case WriteOutcome.TokenMismatch() ->
+                    context.fail(
+                            new ApiError.IdempotentParameterMismatch(
+                                    "Specified idempotent token was used with different request"
+                                            + " parameters within the idempotency window"));
+            case WriteOutcome.InProgress() ->
+                    context.fail(
+                            new ApiError.TransactionInProgress(
+                                    "The transaction with the given request token is already in"
+                                            + " progress."));
+            case WriteOutcome.Failed(ApiError error, boolean ignored) -> context.fail(error);
+        }
+    }
+
+    private static CancellationReason reason(Answer answer) {
+        return switch (answer) {
+            case Answer.Fine() -> CancellationReason.NONE;
+            case Answer.ConditionFailed(var item) ->
+                    new CancellationReason(
+                            Code.CONDITIONAL_CHECK_FAILED,
+                            Optional.of(Messages.CONDITION_FAILED),
+                            item);
+            case Answer.Conflict() -> Cancellation.CONFLICT;
+            case Answer.Refused(ApiError error) ->
+                    CancellationReason.of(Cancellation.codeOf(error), error.message());
+        };
+    }
+
+    // ---- What the response says
+
+    private List<ConsumedCapacity> consumed(List<PartitionResponse.Written> written) {
+        CapacityByTable consumed = new CapacityByTable();
+        for (int i = 0; i < written.size(); i++) {
+            BoundWrite write = asked.writes().get(i);
+            Charge charge =
+                    costs.get(i)
+                            .charge(
+                                    write.table(),
+                                    write.change(),
+                                    written.get(i),
+                                    WriteKind.TRANSACTIONAL);
+            consumed.add(CapacityReport.of(write.reference(), charge));
+        }
+        return consumed.report(asked.returnConsumedCapacity());
+    }
+
+    /** That it was done before is found by reading. */
+    private List<ConsumedCapacity> consumedByRepeating(List<WriteOutcome.Sizes> sizes) {
+        CapacityByTable consumed = new CapacityByTable();
+        for (int i = 0; i < sizes.size(); i++) {
+            Charge charge = Charge.ofRepeat(sizes.get(i).beforeBytes(), sizes.get(i).afterBytes());
+            consumed.add(CapacityReport.of(asked.writes().get(i).reference(), charge));
+        }
+        return consumed.report(asked.returnConsumedCapacity());
+    }
+
+    /** Tells of the item collections that were written to, each once, as its last write left it. */
+    private SequencedMap<String, List<ItemCollectionMetrics>> measured(
+            List<PartitionResponse.Written> written) {
+        SequencedMap<List<Object>, ItemCollectionMetrics> collections = new LinkedHashMap<>();
+        for (int i = 0; i < written.size(); i++) {
+            BoundWrite write = asked.writes().get(i);
+            if (write.change().isPresent() && !write.table().schema().localIndexes().isEmpty()) {
+                String name = write.table().key().partitionKey().name();
+                AttributeValue value = Objects.requireNonNull(write.keyed().get(name), name);
+                collections.put(
+                        List.of(write.reference().given(), value),
+                        CollectionMetrics.of(
+                                write.table(), write.keyed(), written.get(i).collectionBytes()));
+            }
+        }
+        SequencedMap<String, List<ItemCollectionMetrics>> measured = new LinkedHashMap<>();
+        if (asked.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE) {
+            collections.forEach((collection, metrics) ->
+                    measured.computeIfAbsent(
+                                    (String) collection.getFirst(), given -> new ArrayList<>())
+                            .add(metrics));
+        }
+        return measured;
+    }
+}

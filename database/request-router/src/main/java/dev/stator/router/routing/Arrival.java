@@ -1,0 +1,22 @@
+package dev.stator.router.routing;
+
+import dev.stator.model.table.SystemAccount;
+import dev.stator.protocol.items.Waiter;
+import dev.stator.router.operations.ApiRequest;
+
+/** A request as it arrived, the number-th of its router. */
+record Arrival(
+        long number,
+        Router.Requester requester,
+        ApiRequest request,
+        Caller caller,
+        Times times,
+        WaitingClient client) {
+    /** When a request arrived, and by when it must be answered. */
+    record Times(long wallMillis, long arrivedNanos, long deadlineNanos) {}
+
+    /** The number spares the requests of clients a comparison of strings. */
+    boolean isOfSystem() {
+        return client.account() == Waiter.PROBES && caller.accountId().equals(SystemAccount.ID);
+    }
+}

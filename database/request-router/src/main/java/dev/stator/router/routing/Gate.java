@@ -1,0 +1,483 @@
+package dev.stator.router.routing;
+
+import dev.stator.api.catalogue.Metering;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.rules.Refusal;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.ConditionKey;
+import dev.stator.model.policy.Decision;
+import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.Principal;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.router.operations.context.IamResource;
+import dev.stator.router.operations.context.OperationContext.Denial;
+import dev.stator.router.operations.context.RequestKeys;
+import dev.stator.router.operations.context.TableReference;
+import dev.stator.router.routing.PolicyCache.Resource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides on the bindings of one request, in their order, and holds the request's steps back
+ * meanwhile. The first denial ends the request, unless it is of one of a binding's parts and the
+ * operation takes it.
+ *
+ * <p>A decision needs the resource's table, tags and policy. For calls about items and stream
+ * records they come from MemDS and the {@link PolicyCache}. Auto-admin also serves tables and
+ * streams that MemDS does not know, so it is asked about those.
+ */
+final class Gate {
+    /** Bounds how long the policies of one request hold the router's thread, to about 0.2 s. */
+    private static final int STEPS_MAX = 20_000_000;
+
+    private static final ApiError TOO_MANY_STEPS =
+            new ApiError.AccessDenied(
+                    "The policies take more than "
+                            + STEPS_MAX
+                            + " steps to evaluate for this request. Send fewer or shorter keys and attribute names, or simplify the conditions.");
+
+    private final GatedContext request;
+    private final RouterCore core;
+    private final PolicyCache policies;
+    private final Principal principal;
+    private final List<Binding> bindings = new ArrayList<>(2);
+    private final List<Runnable> held = new ArrayList<>(0);
+
+    /** What MemDS and auto-admin have told. The maps are never iterated. */
+    private final Map<String, Optional<TableDescriptor>> tables = new HashMap<>(2);
+
+    private final Map<DescribeAccess, Resource> fetched = new HashMap<>(2);
+    private final Map<IamResource.Replica, Resource> replicas = new HashMap<>(0);
+
+    /** Whether MemDS vouched for all those tables. */
+    private boolean isSure = true;
+
+    private int decided;
+    private long spentSteps;
+
+    /** The resource of the first binding, once that is decided. */
+    private Resource first = Resource.NONE;
+
+    /** How often the next binding has waited for the same thing. */
+    private int retries;
+
+    /** Numbers the waits, so that each ends once. */
+    private int waits;
+
+    private boolean isWaiting;
+
+    /** The first denial. Only a dry run decides further bindings after it. */
+    private @Nullable ApiError denial;
+
+    /** The denials of parts that the operation has not taken. */
+    private final List<Denial> ofParts = new ArrayList<>(0);
+
+    Gate(GatedContext request, RouterCore core, PolicyCache policies, Principal principal) {
+        this.request = request;
+        this.core = core;
+        this.policies = policies;
+        this.principal = principal;
+    }
+
+    void add(Binding binding) {
+        bindings.add(binding);
+    }
+
+    /**
+     * Takes the result of a look-up. A decision does not hold for another table of that name, or
+     * other indexes.
+     */
+    void found(String tableName, Optional<TableDescriptor> table, boolean isVouchedFor) {
+        isSure &= isVouchedFor;
+        Optional<TableDescriptor> before = tables.putIfAbsent(tableName, table);
+        if (before != null
+                && table.isPresent()
+                && (before.isEmpty() || differ(before.get(), table.get()))) {
+            tables.put(tableName, table);
+            fetched.clear();
+            ofParts.clear();
+            decided = 0;
+        }
+    }
+
+    private static boolean differ(TableDescriptor one, TableDescriptor other) {
+        return !one.id().equals(other.id()) || !one.schema().equals(other.schema());
+    }
+
+    boolean isOpen() {
+        return isDecided() && ofParts.isEmpty();
+    }
+
+    private boolean isDecided() {
+        return !isWaiting && denial == null && decided == bindings.size();
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    /** Decides as far as possible without waiting, and returns whether all is allowed. */
+    boolean decide() {
+        while (!isWaiting && decided < bindings.size() && !request.hasEnded()) {
+            Binding binding = bindings.get(decided);
+            Resource resource = resourceOf(binding);
+            if (resource == null) {
+                isWaiting = true;
+                return false;
+            }
+            first = decided == 0 ? resource : first;
+            decide(binding, resource);
+            decided++;
+            retries = 0;
+            if (denial != null && (!request.isDryRun() || decided == bindings.size())) {
+                request.refuse(denial);
+            }
+        }
+        return isOpen();
+    }
+
+    /** Runs the step when all bindings are allowed, which may be now or never. */
+    void whenOpen(Runnable step) {
+        whenDecided(() -> {
+            if (ofParts.isEmpty()) {
+                step.run();
+            } else {
+                request.refuse(ofParts.getFirst().error());
+            }
+        });
+    }
+
+    /** Like {@link #whenOpen}, but parts may be denied. The step must not call or answer. */
+    void whenDecided(Runnable step) {
+        decide();
+        if (isDecided()) {
+            request.step(step);
+        } else {
+            held.add(step);
+        }
+    }
+
+    List<Denial> takeDenials() {
+        List<Denial> taken = List.copyOf(ofParts);
+        ofParts.clear();
+        return taken;
+    }
+
+    /** A decision, and the request that it is about. */
+    private record Verdict(AccessRequest asked, Decision decision) {
+        boolean isExplicitDeny() {
+            return decision.effect() == Decision.Effect.EXPLICIT_DENY;
+        }
+
+        Verdict unless(@Nullable Verdict deny) {
+            return deny == null || isExplicitDeny() ? this : deny;
+        }
+    }
+
+    private void decide(Binding binding, Resource resource) {
+        try {
+            List<? extends RequestKeys> parts = binding.keys().parts(resource.table());
+            Verdict deny = denyByOtherKeys(binding, resource);
+            if (parts.isEmpty()) {
+                Verdict verdict = judge(binding, resource).unless(deny);
+                if (report(binding, verdict) && denial == null) {
+                    denial = errorOf(binding, verdict);
+                }
+            }
+            for (RequestKeys part : parts) {
+                Verdict verdict = judge(binding.with(part), resource).unless(deny);
+                if (report(binding, verdict)) {
+                    ofParts.add(new Denial(part, errorOf(binding, verdict)));
+                }
+            }
+        } catch (ApiException invalid) {
+            denial = denial == null ? invalid.error() : denial;
+        }
+    }
+
+    private Verdict judge(Binding binding, Resource resource) {
+        // As in DynamoDB for an account's root, so that no policy locks a table for good.
+        boolean mayUnlock =
+                request.operation() == Operation.DELETE_RESOURCE_POLICY && principal.isOperator();
+        AccessRequest asked = askFor(binding, resource);
+        return new Verdict(asked, asked.decide(mayUnlock ? null : resource.policy()));
+    }
+
+    /** Returns null unless a Deny matches {@link RequestKeys#forDenies}. */
+    private @Nullable Verdict denyByOtherKeys(Binding binding, Resource resource) {
+        RequestKeys keys = binding.keys().forDenies();
+        Verdict verdict = keys == null ? null : judge(binding.with(keys), resource);
+        return verdict != null && verdict.isExplicitDeny() ? verdict : null;
+    }
+
+    /** Tells the requester of a decision, and returns whether it is a denial that is enforced. */
+    private boolean report(Binding binding, Verdict verdict) {
+        Decision decision = verdict.decision();
+        if (!decision.allows() && binding.passes(decision)) {
+            return false; // No statement has decided, and none had to.
+        }
+        boolean isEnforced = decision.allows() || enforces();
+        request.decided(verdict.asked(), decision, isEnforced);
+        return !decision.allows() && isEnforced;
+    }
+
+    private boolean enforces() {
+        return request.operation().isForOperators()
+                || principal.session() != null
+                || !policies.authorizer().onlyLogs().test(request.caller().accessKeyId());
+    }
+
+    /** See {@link GatedContext#wouldRefuse}. */
+    boolean wouldRefuse(Binding binding) {
+        return enforces() && !judge(binding, Resource.NONE).decision().allows();
+    }
+
+    /** Whom a missing table would be denied to must not learn that this one exists. */
+    private ApiError errorOf(Binding binding, Verdict denied) {
+        Verdict ifMissing =
+                judge(binding, Resource.NONE).unless(denyByOtherKeys(binding, Resource.NONE));
+        Verdict told = binding.passes(ifMissing.decision()) ? denied : ifMissing;
+        return new ApiError.AccessDenied(told.decision().denial(denied.asked()));
+    }
+
+    /**
+     * See {@link GatedContext#tryPolicy}. A missing resource has no access to lose, nor has a
+     * caller whose denial is only logged.
+     */
+    boolean allowsFirstUnder(String document, boolean isNew) {
+        Binding binding = bindings.getFirst();
+        String tableName = Objects.requireNonNull(binding.table()).name();
+        Policy policy =
+                policies.compile(
+                        new DescribeAccess(request.accountId(), tableName, binding.streamLabel()),
+                        document);
+        AccessRequest asked = askFor(binding, first);
+        policies.authorizer()
+                .review()
+                .refusalOf(document)
+                .filter(_ -> isNew)
+                .ifPresent(why -> {
+                    throw Refusal.invalid("Invalid policy document: " + why);
+                });
+        if (policy.deniesElsewhere(asked)) {
+            throw Refusal.invalid(
+                    "Invalid policy document: the Resource of a Deny must match "
+                            + asked.resource()
+                            + " or an index of it");
+        }
+        return first.table() == null
+                || asked.decide(policy).allows()
+                || !asked.decide(first.policy()).allows();
+    }
+
+    private AccessRequest askFor(Binding binding, Resource resource) {
+        String arn = binding.resource().toArn(request.region(), request.accountId());
+        return new AccessRequest(
+                principal, binding.action().name(), arn, new Keys(binding, resource));
+    }
+
+    /** Returns null for a resource whose tags and policy do not count, or that has none. */
+    private @Nullable DescribeAccess nameOf(Binding binding) {
+        TableReference table = binding.table();
+        Operation operation = request.operation();
+        if (table == null
+                || isForeign(table)
+                || operation.isForOperators()
+                || operation == Operation.CREATE_TABLE
+                || operation == Operation.IMPORT_TABLE) {
+            return null;
+        }
+        return new DescribeAccess(request.accountId(), table.name(), binding.streamLabel());
+    }
+
+    private boolean isForeign(TableReference table) {
+        return !table.accountId().isEmpty() && !table.accountId().equals(request.accountId());
+    }
+
+    /** Returns null if it has to be waited for. */
+    private @Nullable Resource resourceOf(Binding binding) {
+        if (binding.resource() instanceof IamResource.Replica replica && !replica.isNew()) {
+            return resourceOf(replica);
+        }
+        DescribeAccess name = nameOf(binding);
+        if (name == null) {
+            return Resource.NONE;
+        }
+        Optional<TableDescriptor> found = tables.get(name.tableName());
+        if (found == null) {
+            lookUp(name.tableName());
+            return null;
+        }
+        TableDescriptor table = found.orElse(null);
+        boolean isData = request.operation().metering() != Metering.NONE;
+        if (table != null && binding.isDescribedBy(table) && (isData || !mayAskAdmin() || isSure)) {
+            return policies.find(name, table, isSure, wakeUp());
+        }
+        Resource told = mayAskAdmin() ? fetched.get(name) : Resource.NONE;
+        if (told == null) {
+            Runnable wakeUp = wakeUp();
+            policies.fetch(
+                    name,
+                    answer -> {
+                        answer.ifPresent(resource -> fetched.put(name, resource));
+                        wakeUp.run();
+                    });
+        }
+        return told;
+    }
+
+    private @Nullable Resource resourceOf(IamResource.Replica replica) {
+        Resource told = replicas.get(replica);
+        if (told == null) {
+            Runnable wakeUp = wakeUp();
+            policies.fetch(
+                    request.accountId(),
+                    replica,
+                    answer -> {
+                        replicas.put(replica, answer);
+                        wakeUp.run();
+                    },
+                    request::refuse);
+        }
+        return told;
+    }
+
+    /** Calls about items reach only tables that MemDS knows. */
+    private boolean mayAskAdmin() {
+        return core.featureLevel() >= FeatureLevel.POLICIES
+                && !request.operation().metering().consumesCapacity();
+    }
+
+    private void lookUp(String tableName) {
+        Runnable wakeUp = wakeUp();
+        core.directory()
+                .findTable(
+                        request.accountId(),
+                        tableName,
+                        new Directory.Found<>() {
+                            @Override
+                            public void found(Optional<TableDescriptor> table) {
+                                isSure &= table.isEmpty() || core.directory().isSureOf(table.get());
+                                tables.putIfAbsent(tableName, table);
+                                retries = -1;
+                                wakeUp.run();
+                            }
+
+                            @Override
+                            public void unavailable() {
+                                if (mayAskAdmin()) {
+                                    found(Optional.empty());
+                                } else {
+                                    wakeUp.run();
+                                }
+                            }
+                        });
+    }
+
+    /** Returns what ends the next wait, once. A binding that waits again backs off. */
+    private Runnable wakeUp() {
+        int wait = ++waits;
+        return () -> {
+            if (wait != waits) {
+                return;
+            }
+            waits++;
+            Runnable resume = () -> request.step(this::resume);
+            if (++retries <= 1) {
+                core.agenda().next(resume);
+            } else {
+                core.backOff(retries - 2, resume);
+            }
+        };
+    }
+
+    private void resume() {
+        isWaiting = false;
+        decide();
+        if (isDecided()) {
+            List<Runnable> released = List.copyOf(held);
+            held.clear();
+            released.forEach(this::whenDecided);
+        }
+    }
+
+    /** The condition keys of one binding. */
+    private final class Keys implements AccessRequest.Context {
+        private final Binding binding;
+        private final Resource resource;
+
+        /** Many conditions may name a key that takes a pass over the request. */
+        private final Map<ConditionKey, Optional<List<String>>> known =
+                new EnumMap<>(ConditionKey.class);
+
+        Keys(Binding binding, Resource resource) {
+            this.binding = binding;
+            this.resource = resource;
+        }
+
+        @Override
+        public void spend(int steps) {
+            spentSteps += steps;
+            if (spentSteps > STEPS_MAX) {
+                throw new ApiException(TOO_MANY_STEPS);
+            }
+        }
+
+        @Override
+        public @Nullable List<String> valuesOf(ConditionKey key, String tag) {
+            return tag.isEmpty()
+                    ? known.computeIfAbsent(key, _ -> Optional.ofNullable(find(key, tag)))
+                            .orElse(null)
+                    : find(key, tag);
+        }
+
+        private @Nullable List<String> find(ConditionKey key, String tag) {
+            List<String> own = binding.keys().valuesOf(key, tag, resource.table());
+            if (own != null) {
+                return own;
+            }
+            return switch (key) {
+                case RESOURCE_TAG -> AccessRequest.Context.valuesIn(resource.tags(), tag);
+                case RESOURCE_ACCOUNT -> {
+                    TableReference table = binding.table();
+                    yield List.of(
+                            table != null && isForeign(table)
+                                    ? table.accountId()
+                                    : request.accountId());
+                }
+                case ENCLOSING_OPERATION ->
+                        switch (request.operation()) {
+                            case TRANSACT_WRITE_ITEMS,
+                                    TRANSACT_GET_ITEMS,
+                                    EXECUTE_TRANSACTION,
+                                    BATCH_EXECUTE_STATEMENT ->
+                                    List.of(request.operation().wireName());
+                            default -> null;
+                        };
+                default ->
+                        new CallerKeys(request.caller(), request.arrivedAtMillis())
+                                .valuesOf(key, tag);
+            };
+        }
+
+        @Override
+        public boolean isAnyRegion() {
+            return policies.authorizer().isAnyRegion();
+        }
+
+        @Override
+        public @Nullable Policy resourcePolicy() {
+            return resource.policy();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package dev.stator.router.routing;
+
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.replication.GroupId;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Looks up the partition that a group holds, once: who asks has another way to it. */
+final class GroupSearch implements Question, Directory.Found<PartitionDescriptor> {
+    private final Consumer<Optional<PartitionDescriptor>> then;
+    private boolean ended;
+
+    GroupSearch(Consumer<Optional<PartitionDescriptor>> then) {
+        this.then = then;
+    }
+
+    void start(Directory directory, TableDescriptor table, GroupId group) {
+        if (table.partitions().isEmpty()) {
+            directory.findGroup(table.id(), group, this);
+        } else { // Below feature level 6 MemDS tells all partitions, and knows no other question.
+            found(
+                    table.partitions().stream()
+                            .filter(each -> each.groupId() == group.value())
+                            .findFirst());
+        }
+    }
+
+    @Override
+    public void found(Optional<PartitionDescriptor> known) {
+        if (!ended) {
+            ended = true;
+            then.accept(known);
+        }
+    }
+
+    @Override
+    public void unavailable() {
+        found(Optional.empty());
+    }
+
+    @Override
+    public void expire() {
+        found(Optional.empty());
+    }
+}

@@ -1,0 +1,243 @@
+package dev.stator.router.routing;
+
+import dev.stator.api.rules.ReplicaRules;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.policy.Policy;
+import dev.stator.model.table.PolicyRevisions;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.router.operations.context.IamResource;
+import dev.stator.router.operations.context.Peers;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The resource-based policies that a router has compiled. MemDS tells only their revisions, and the
+ * router fetches each document from auto-admin once.
+ *
+ * <p>While no MemDS node can vouch for a table, auto-admin is asked in its place, once a second. So
+ * a change holds within 5 s on a router that reaches either: MemDS vouches for what is up to 2 s
+ * old, and {@link #UNCONFIRMED_NANOS_MAX} follows. A router that reaches neither uses what it knew
+ * last, as it does for routes.
+ */
+final class PolicyCache {
+    /** At the bound the least recently used one is forgotten. */
+    private static final int RESOURCES_MAX = 10_000;
+
+    /** How often auto-admin is asked in place of MemDS, and how long a request waits for that. */
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long UNCONFIRMED_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * A router that had no tick for this long was frozen. For as long again it waits for an answer,
+     * since its connections may be broken although the others are there.
+     */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /**
+     * What decides on the access to a table or a stream.
+     *
+     * @param table null if the resource is missing
+     */
+    record Resource(
+            @Nullable TableDescriptor table, Map<String, String> tags, @Nullable Policy policy) {
+        static final Resource NONE = new Resource(null, Map.of(), null);
+    }
+
+    private static final class Entry {
+        Resource fetched = Resource.NONE;
+
+        /** When the last fetch began. */
+        long fetchNanos;
+
+        /** When the last fetch ended. Only after a pause must it have had an answer. */
+        long checkedNanos;
+
+        /** Null unless a fetch is under way. */
+        @Nullable List<Consumer<Optional<Resource>>> waiters;
+
+        Entry(long longAgoNanos) {
+            checkedNanos = longAgoNanos;
+        }
+    }
+
+    private final RouterCore core;
+    private final Authorizer authorizer;
+    private final Supplier<Peers> peers;
+    private final LinkedHashMap<DescribeAccess, Entry> entries =
+            new LinkedHashMap<>(16, 0.75f, true);
+
+    private @Nullable Long tickedNanos;
+    private @Nullable Long resumedNanos;
+
+    PolicyCache(RouterCore core, Authorizer authorizer, Supplier<Peers> peers) {
+        this.core = core;
+        this.authorizer = authorizer;
+        this.peers = peers;
+    }
+
+    void tick() {
+        if (tickedNanos != null && core.nowNanos() - tickedNanos >= PAUSE_NANOS) {
+            resumedNanos = core.nowNanos();
+        }
+        tickedNanos = core.nowNanos();
+    }
+
+    private boolean followsPause() {
+        tick();
+        return resumedNanos != null && core.nowNanos() - resumedNanos < PAUSE_NANOS;
+    }
+
+    Authorizer authorizer() {
+        return authorizer;
+    }
+
+    /**
+     * Returns a table that MemDS has named, or its latest stream.
+     *
+     * @param isSure whether MemDS vouched for the table when it named it
+     * @param again is run later if the result is null, perhaps twice
+     */
+    @Nullable Resource find(
+            DescribeAccess name, TableDescriptor table, boolean isSure, Runnable again) {
+        boolean isStream = name.streamLabel().isPresent();
+        PolicyRevisions told = table.settings().policies();
+        boolean isPlain = told.agreesWith(PolicyRevisions.NONE, isStream);
+
+        Map<String, String> tags = isStream ? Map.of() : table.settings().tags();
+        if (isPlain && isSure) {
+            return new Resource(table, tags, null);
+        }
+        Entry entry = entryOf(name);
+        if (!isSure
+                && core.featureLevel() >= FeatureLevel.POLICIES
+                && awaitsRecheck(name, entry, table, again)) {
+            return null;
+        }
+        Resource fetched = entry.fetched;
+        TableDescriptor of = fetched.table();
+        if (of != null && of.id().equals(table.id())) {
+            PolicyRevisions known = of.settings().policies();
+            if (known.version() >= told.version() || known.agreesWith(told, isStream)) {
+                return new Resource(table, isStream ? fetched.tags() : tags, fetched.policy());
+            }
+        }
+        if (isPlain) {
+            return new Resource(table, tags, null);
+        }
+        fetch(name, _ -> again.run());
+        return null;
+    }
+
+    private boolean awaitsRecheck(
+            DescribeAccess name, Entry entry, TableDescriptor table, Runnable again) {
+        long now = core.nowNanos();
+        long unconfirmedNanos =
+                Math.min(now - entry.checkedNanos, core.directory().unconfirmedNanos(table));
+        if (entry.waiters == null && unconfirmedNanos >= RECHECK_NANOS) {
+            fetch(name, _ -> {});
+        }
+        long leftNanos = followsPause() ? RECHECK_NANOS : entry.fetchNanos + RECHECK_NANOS - now;
+        if (unconfirmedNanos < UNCONFIRMED_NANOS_MAX || leftNanos <= 0) {
+            return false;
+        }
+        fetch(name, _ -> again.run());
+        core.agenda().after(leftNanos, again);
+        return true;
+    }
+
+    /** Asks auto-admin, or joins a question that is under way. Empty means that it did not tell. */
+    void fetch(DescribeAccess name, Consumer<Optional<Resource>> then) {
+        Entry entry = entryOf(name);
+        if (entry.waiters != null) {
+            entry.waiters.add(then);
+            return;
+        }
+        List<Consumer<Optional<Resource>>> waiters = new ArrayList<>(List.of(then));
+        entry.waiters = waiters;
+        entry.fetchNanos = core.nowNanos();
+        new ControlPlaneCall(
+                        core,
+                        name,
+                        response -> {
+                            entry.waiters = null;
+                            Optional<Resource> fetched = read(name, response);
+                            if (fetched.isPresent() || !followsPause()) {
+                                entry.checkedNanos = core.nowNanos();
+                            }
+                            fetched.ifPresent(resource -> entry.fetched = resource);
+                            waiters.forEach(waiter -> waiter.accept(fetched));
+                        })
+                .startOneRound();
+    }
+
+    /** Asks another region about its replica, each time. A region that is no peer has none. */
+    void fetch(
+            String accountId,
+            IamResource.Replica replica,
+            Consumer<Resource> then,
+            Consumer<ApiError> failed) {
+        if (!peers.get().regionsOf(accountId).contains(replica.region())) {
+            then.accept(Resource.NONE);
+            return;
+        }
+        DescribeAccess name = new DescribeAccess(accountId, replica.name(), Optional.empty());
+        peers.get()
+                .call(
+                        replica.region(),
+                        new PeerCall.DescribeAccess(
+                                new PeerCall.Target(accountId, replica.name(), "", "")),
+                        told ->
+                                read(
+                                                name,
+                                                new AdminResponse.Access(
+                                                        Optional.empty(),
+                                                        told.tags(),
+                                                        told.policy()))
+                                        .ifPresentOrElse(
+                                                then, () -> failed.accept(Failures.NO_POLICY)),
+                        error ->
+                                failed.accept(
+                                        ReplicaRules.unreachable(replica.region(), error).error()));
+    }
+
+    private Optional<Resource> read(DescribeAccess name, AdminResponse response) {
+        if (!(response instanceof AdminResponse.Access access)) {
+            return Optional.empty();
+        }
+        try {
+            Policy policy = access.policy().map(json -> compile(name, json)).orElse(null);
+            return Optional.of(new Resource(access.table().orElse(null), access.tags(), policy));
+        } catch (IllegalArgumentException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    Policy compile(DescribeAccess name, String json) {
+        authorizer.review().met(name);
+        return authorizer.reader().apply(Authorizer.nameOf(name), json);
+    }
+
+    private Entry entryOf(DescribeAccess name) {
+        Entry entry = entries.get(name);
+        if (entry == null) {
+            entry = new Entry(core.nowNanos() - UNCONFIRMED_NANOS_MAX);
+            entries.put(name, entry);
+            if (entries.size() > RESOURCES_MAX) {
+                entries.pollFirstEntry();
+            }
+        }
+        return entry;
+    }
+}

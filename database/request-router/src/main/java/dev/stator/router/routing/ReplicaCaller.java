@@ -1,0 +1,9 @@
+package dev.stator.router.routing;
+
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.replication.NodeId;
+
+/** Waits for the answer of a storage node. */
+interface ReplicaCaller extends Attempts.Owner {
+    void answered(NodeId from, PartitionResponse response);
+}

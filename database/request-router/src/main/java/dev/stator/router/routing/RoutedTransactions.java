@@ -1,0 +1,190 @@
+package dev.stator.router.routing;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
+import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.router.transactions.TransactionPort;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of a router's transactions. They belong to no request: a transaction goes on when its
+ * client is told that it took too long. Each has a deadline of its own, unless it is made for the
+ * client.
+ */
+final class RoutedTransactions implements TransactionPort {
+    private final RouterCore core;
+    private final long deadlineNanos;
+    private long wallMillis;
+    private long wallAtNanos;
+
+    RoutedTransactions(RouterCore core, int deadlineMillis) {
+        this.core = core;
+        this.deadlineNanos = TimeUnit.MILLISECONDS.toNanos(deadlineMillis);
+    }
+
+    /** The wall clock at this moment. */
+    void clock(long nowMillis) {
+        wallMillis = nowMillis;
+        wallAtNanos = core.nowNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+        return wallMillis + TimeUnit.NANOSECONDS.toMillis(core.nowNanos() - wallAtNanos);
+    }
+
+    @Override
+    public long nowNanos() {
+        return core.nowNanos();
+    }
+
+    @Override
+    public void after(long nanos, Runnable task) {
+        core.agenda().after(nanos, task);
+    }
+
+    @Override
+    public void call(
+            TableId table, PlacementKey key, PartitionRequest<?> request, Consumer<Reply> then) {
+        start(table, new Spot.At(key), request, (reply, _) -> then.accept(reply));
+    }
+
+    WriteBatches batchesOf(WaitingClient client) {
+        return new WriteBatches(core, client);
+    }
+
+    /** Takes the reply to a call for a client. */
+    interface ClientReceiver extends Consumer<Reply> {
+        /** See {@link RoutedCall.Receiver#overCap}. */
+        default void overCap() {}
+    }
+
+    /** Makes a call that is of no use once the client's deadline has passed. */
+    <R extends PartitionResponse.Served> void callForClient(
+            TableId table,
+            PlacementKey key,
+            PartitionRequest<R> request,
+            WaitingClient client,
+            ClientReceiver then) {
+        forClient(table, key, request, client, then).startForClient(client);
+    }
+
+    /** Returns such a call, which the caller starts. */
+    <R extends PartitionResponse.Served> RoutedCall<R> forClient(
+            TableId table,
+            PlacementKey key,
+            PartitionRequest<R> request,
+            WaitingClient client,
+            ClientReceiver then) {
+        Receiver<R> receiver =
+                new Receiver<>((reply, _) -> then.accept(reply)) {
+                    @Override
+                    public void overCap() {
+                        then.overCap();
+                    }
+                };
+        RoutedCall<R> call = new RoutedCall<>(core, table, new Spot.At(key), request, receiver);
+        receiver.expiry.call = call;
+        core.agenda().after(client.deadlineNanos() - core.nowNanos(), receiver.expiry);
+        return call;
+    }
+
+    @Override
+    public void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then) {
+        start(
+                table,
+                new Spot.At(request.range().from()),
+                request,
+                (reply, route) ->
+                        then.accept(
+                                reply,
+                                route.flatMap(served -> Optional.ofNullable(served.range().to()))));
+    }
+
+    private <R extends PartitionResponse.Served> void start(
+            TableId table,
+            Spot spot,
+            PartitionRequest<R> request,
+            BiConsumer<Reply, Optional<PartitionRoute>> then) {
+        Receiver<R> receiver = new Receiver<>(then);
+        RoutedCall<R> call = new RoutedCall<>(core, table, spot, request, receiver);
+        receiver.expiry.call = call;
+        call.start();
+        core.agenda().after(deadlineNanos, receiver.expiry);
+    }
+
+    /** Lets go of a call that has ended: the agenda would keep its items until the deadline. */
+    private static final class Expiry implements Runnable {
+        private @Nullable Question call;
+
+        @Override
+        public void run() {
+            if (call != null) {
+                call.expire();
+            }
+        }
+    }
+
+    @Override
+    public void findTable(
+            String accountId, String tableName, Consumer<Optional<TableDescriptor>> then) {
+        TableSearch search =
+                new TableSearch(
+                        core,
+                        accountId,
+                        tableName,
+                        found -> core.agenda().next(() -> then.accept(found)),
+                        () -> then.accept(Optional.empty()));
+        search.start();
+        core.agenda().after(deadlineNanos, search::expire);
+    }
+
+    @Override
+    public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
+        ControlPlaneCall call =
+                new ControlPlaneCall(
+                        core, request, response -> core.agenda().next(() -> then.accept(response)));
+        call.start();
+        core.agenda().after(deadlineNanos, call::expire);
+    }
+
+    private class Receiver<R extends PartitionResponse.Served> implements RoutedCall.Receiver<R> {
+        private final BiConsumer<Reply, Optional<PartitionRoute>> then;
+        private final Expiry expiry = new Expiry();
+
+        Receiver(BiConsumer<Reply, Optional<PartitionRoute>> then) {
+            this.then = then;
+        }
+
+        @Override
+        public void served(R response, PartitionRoute route) {
+            tell(new Reply.Served(response), Optional.of(route));
+        }
+
+        @Override
+        public void failed(ApiError error, boolean nothingDone) {
+            tell(new Reply.Failed(error, nothingDone), Optional.empty());
+        }
+
+        @Override
+        public void gone() {
+            tell(new Reply.Gone(), Optional.empty());
+        }
+
+        private void tell(Reply reply, Optional<PartitionRoute> route) {
+            expiry.call = null;
+            core.agenda().next(() -> then.accept(reply, route));
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package dev.stator.router.routing;
+
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.admission.Allowance;
+import dev.stator.protocol.admission.Allowances;
+import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.admission.TrackedAccounts;
+import dev.stator.protocol.items.PartitionRequest.ReadChanges;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.router.metering.Meter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** What the requests of one router share. */
+final class RouterCore {
+    private RouterPlace place;
+    private List<ClusterNode> storageNodes;
+    private Set<NodeId> storageNodeIds;
+    private final Deque<Envelope> unsent = new ArrayDeque<>();
+    private final Agenda agenda = new Agenda();
+    private final CappedPartitions capped = new CappedPartitions();
+    private final Backoff backoff;
+    private final TrackedAccounts<RetryBudget> retries =
+            new TrackedAccounts<>(_ -> new RetryBudget(), _ -> true);
+    private final Meter meter = new Meter();
+    private final Allowances allowances;
+    private final Directory directory;
+    private final NodeHealth storageHealth;
+    private final Attempts asks;
+    private final Attempts reads;
+    private final Attempts writes;
+    private final Attempts parked;
+    private final long roundTripNanos;
+    private Optional<NodeId> adminLeader = Optional.empty();
+    private boolean isOverloaded;
+
+    RouterCore(RouterPlace place, RouterLimits limits, long seed) {
+        this.place = place;
+        this.storageNodes = NodeList.with(NodeRole.STORAGE, place.nodes());
+        this.storageNodeIds = idsOf(storageNodes);
+        CallIds ids = new CallIds(seed);
+        long suspicionNanos = TimeUnit.MILLISECONDS.toNanos(limits.suspicionMillis());
+        backoff = new Backoff(seed);
+
+        storageHealth = new NodeHealth(suspicionNanos);
+        asks = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.askMillis()));
+        reads = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
+        writes = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()));
+        int parkedMillis = ReadChanges.WAIT_MILLIS_MAX + 2 * limits.readMillis();
+        parked = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(parkedMillis));
+        directory = new Directory(place, agenda, this::send, asks, new NodeHealth(suspicionNanos));
+        allowances =
+                new Allowances(
+                        place.address(), agenda, this::send, this::burstTold, this::lookUp, seed);
+        allowances.become(place.nodes());
+        roundTripNanos = limits.roundTripNanos();
+        allowances.expectRoundTrip(roundTripNanos);
+    }
+
+    private void lookUp(Allowance idle) {
+        TableDescriptor known = idle.subject().table();
+        var bucket = idle.subject().bucket();
+        directory.findTable(
+                known.accountId(),
+                known.name(),
+                table ->
+                        table.filter(it ->
+                                        it.partitionsByOwner().containsKey(bucket.owner())
+                                                && directory.isSureOf(it))
+                                .map(it -> Allowance.Subject.of(throttling(), it, bucket))
+                                .ifPresent(present -> idle.follow(present, nowNanos())));
+    }
+
+    private void burstTold(Allowance.Subject of, double units) {
+        meter.burstLeft(of.table(), of.bucket().owner(), of.bucket().access(), units);
+    }
+
+    /** The cluster has other nodes from now on. */
+    void become(RouterPlace present) {
+        place = present;
+        storageNodes = NodeList.with(NodeRole.STORAGE, present.nodes());
+        storageNodeIds = idsOf(storageNodes);
+        directory.become(present);
+        allowances.become(present.nodes());
+    }
+
+    private static Set<NodeId> idsOf(List<ClusterNode> nodes) {
+        return nodes.stream().map(ClusterNode::node).collect(Collectors.toUnmodifiableSet());
+    }
+
+    TrackedAccounts<RetryBudget> retries() {
+        return retries;
+    }
+
+    /** See {@link Router.Requester#meetsOverload}; as the latest request has told. */
+    boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    void setOverloaded(boolean overloaded) {
+        isOverloaded = overloaded;
+    }
+
+    Address self() {
+        return place.address();
+    }
+
+    /** Those that store items, and lead groups: the nearest first. */
+    List<ClusterNode> storageNodes() {
+        return storageNodes;
+    }
+
+    /** A route that was not used for a while may name a node that has left the cluster since. */
+    boolean isStorageNode(NodeId node) {
+        return storageNodeIds.contains(node);
+    }
+
+    Throttling throttling() {
+        return place.throttling().get();
+    }
+
+    int featureLevel() {
+        return place.featureLevel().getAsInt();
+    }
+
+    long roundTripNanos() {
+        return roundTripNanos;
+    }
+
+    CappedPartitions capped() {
+        return capped;
+    }
+
+    Agenda agenda() {
+        return agenda;
+    }
+
+    long nowNanos() {
+        return agenda.nowNanos();
+    }
+
+    Meter meter() {
+        return meter;
+    }
+
+    Allowances allowances() {
+        return allowances;
+    }
+
+    Directory directory() {
+        return directory;
+    }
+
+    NodeHealth storageHealth() {
+        return storageHealth;
+    }
+
+    /** Sends with the next {@link #flush}. */
+    void send(Envelope envelope) {
+        unsent.add(envelope);
+    }
+
+    boolean hasUnsent() {
+        return !unsent.isEmpty();
+    }
+
+    /** Hands over what was sent, in its order. */
+    void flush(Consumer<Envelope> network) {
+        directory.sent();
+        for (Envelope next = unsent.poll(); next != null; next = unsent.poll()) {
+            network.accept(next);
+        }
+    }
+
+    void backOff(int earlierWaits, Runnable then) {
+        agenda.after(backoff.nanos(earlierWaits), then);
+    }
+
+    /** A read whose time is over goes on waiting for its answer, as long as a write does. */
+    void awaitLate(long callId, NodeId node, ReplicaCaller caller) {
+        writes.resume(callId, node, caller, nowNanos());
+    }
+
+    Attempts partitionAttempts(boolean write) {
+        return write ? writes : reads;
+    }
+
+    /** The reads that wait at a leader for a record. They need no ticks until they time out. */
+    Attempts parkedAttempts() {
+        return parked;
+    }
+
+    Attempts adminAttempts(boolean mayTakeLong) {
+        return mayTakeLong ? writes : reads;
+    }
+
+    /** The call that waits for an answer under this identifier, which then waits no more. */
+    Optional<Attempts.Owner> endAttempt(long callId) {
+        Attempts.Owner owner = reads.end(callId);
+        owner = owner != null ? owner : writes.end(callId);
+        return Optional.ofNullable(owner != null ? owner : parked.end(callId));
+    }
+
+    /** Zero while something waits for an answer, else until something is due. */
+    long idleNanos(long nowNanos) {
+        return attempts() > parked.size()
+                ? 0
+                : Math.min(agenda.idleNanos(nowNanos), parked.idleNanos(nowNanos));
+    }
+
+    /** Messages that wait for their answers. */
+    int attempts() {
+        return asks.size() + reads.size() + writes.size() + parked.size();
+    }
+
+    void expireAttempts() {
+        asks.expire(nowNanos());
+        reads.expire(nowNanos());
+        writes.expire(nowNanos());
+        parked.expire(nowNanos());
+    }
+
+    void lost(long callId) {
+        if (!reads.lost(callId) && !writes.lost(callId) && !parked.lost(callId)) {
+            asks.lost(callId);
+        }
+    }
+
+    void giveUp(NodeId node, long sentUntilNanos) {
+        asks.giveUp(node, sentUntilNanos);
+        reads.giveUp(node, sentUntilNanos);
+        writes.giveUp(node, sentUntilNanos);
+        parked.giveUp(node, sentUntilNanos);
+        allowances.disconnected(node);
+    }
+
+    Optional<NodeId> adminLeader() {
+        return adminLeader;
+    }
+
+    void noteAdminLeader(Optional<NodeId> leader) {
+        adminLeader = leader;
+    }
+
+    /** Whether a replica elsewhere is asked as cheaply as one on the router's own node. */
+    boolean allNodesAreNear() {
+        return place.inOneProcess();
+    }
+
+    /** Adds the nodes of storage replicas: this node, its zone, the others. */
+    void addNearestFirst(List<Member> members, List<NodeId> nodes) {
+        for (ClusterNode near : storageNodes) {
+            for (Member member : members) {
+                if (member.role() == Member.Role.STORAGE && member.node().equals(near.node())) {
+                    nodes.add(near.node());
+                }
+            }
+        }
+    }
+}

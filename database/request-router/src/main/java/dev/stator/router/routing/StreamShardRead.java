@@ -1,0 +1,467 @@
+package dev.stator.router.routing;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.items.PartitionRequest.ReadChanges;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.items.PartitionResponse.ChangesRead;
+import dev.stator.protocol.items.PartitionResponse.StreamShardEnded;
+import dev.stator.protocol.items.PartitionResponse.ToReadChanges;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message.PartitionCall;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.partitions.Members;
+import dev.stator.protocol.streams.StreamBounds;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.router.operations.context.ShardReadRules;
+import dev.stator.router.operations.context.ShardReadRules.UnknownRest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One read of a shard of a stream.
+ *
+ * <pre>
+ * LEADER     the members are asked until one leads; where they have the partition no more, and the
+ *            shard is not known to have ended, the other nodes as well.
+ *            The leader has all that was asked for, or knows that the shard has ended: ends.
+ *            It lacks some, or none has the partition, and the shard has ended: GATHERING
+ *            It has no record, and the reader wants to wait: PARKED
+ * PARKED     the leader is asked again, and answers when it has a record. Only now may it be slow,
+ *            so a member that is down costs no more than in any read. Where the wait fails, the
+ *            empty page is the answer
+ * GATHERING  every member is asked for what it has, and while they lack some the other nodes as
+ *            well: a new member has no changes from before it came, and a former one keeps them.
+ *            The best page is the answer
+ * WAITING    nobody answered, or a silent node may have what all others lack: LEADER after the
+ *            back-off
+ * </pre>
+ *
+ * A page vouches only for the entries up to its {@code readToLsn}. If no node vouches for the rest
+ * of a closed shard, {@link UnknownRest} says what that means.
+ *
+ * <p>An answer that comes after its call has timed out serves the next round. Without this, a node
+ * whose reads all take too long would serve them for nobody.
+ */
+final class StreamShardRead implements Question, ReplicaCaller {
+    /**
+     * A node that has been silent for this long is not waited for. An exact reader must continue
+     * within the 15 minutes for which its iterator is valid, or begin again.
+     */
+    private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    /** Receives the outcome of a read, exactly once. */
+    interface Receiver {
+        /**
+         * @param parkedNanos how long the read has waited for a record
+         */
+        void answered(ToReadChanges answer, long parkedNanos);
+
+        void failed(ApiError error);
+    }
+
+    private record Call(NodeId node, ReadChanges wanted) {}
+
+    private final RouterCore core;
+    private final WaitingClient client;
+    private final GroupId group;
+    private final List<NodeId> members = new ArrayList<>();
+
+    /**
+     * The nodes besides the members. A former member keeps the changes from its time as a member.
+     */
+    private final List<NodeId> others = new ArrayList<>();
+
+    private final ReadChanges request;
+    private final int waitMillis;
+    private final ShardReadRules rules;
+    private final Receiver receiver;
+
+    /** The request that every node gets while pages are gathered. */
+    private ReadChanges gathered;
+
+    private final List<NodeId> asked = new ArrayList<>();
+
+    /** The nodes whose pages were gathered. */
+    private final List<NodeId> heard = new ArrayList<>();
+
+    /** The calls that have timed out, with their answers once these are here. Never iterated. */
+    private final Map<Call, Optional<ToReadChanges>> late = new HashMap<>();
+
+    private @Nullable ChangesRead best;
+    private long callId;
+    private String obstacle = "its leader has not answered";
+    private boolean gathering;
+    private int strangers;
+    private int waits;
+    private boolean ended;
+
+    StreamShardRead(
+            RouterCore core,
+            WaitingClient client,
+            PartitionDescriptor partition,
+            ReadChanges request,
+            ShardReadRules rules,
+            Receiver receiver) {
+        this.core = core;
+        this.client = client;
+        this.group = new GroupId(partition.groupId());
+        ReadChanges allowed =
+                core.featureLevel() < FeatureLevel.WAITING_READS ? request.plain() : request;
+        this.request = allowed.from(request.afterLsn(), 0);
+        this.waitMillis = allowed.waitMillis();
+        this.gathered = this.request;
+        this.rules = rules;
+        this.receiver = receiver;
+        for (Member member : Members.of(partition)) {
+            if (member.role() == Member.Role.STORAGE) {
+                members.add(member.node());
+            }
+        }
+        for (ClusterNode node : core.storageNodes()) {
+            if (!members.contains(node.node())) {
+                others.add(node.node());
+            }
+        }
+    }
+
+    void start() {
+        asked.clear();
+        best = null;
+        strangers = 0;
+        heard.clear();
+        gathering = false;
+        callNext();
+    }
+
+    private void callNext() {
+        NodeId next = next();
+        if (next != null) {
+            call(next);
+        } else if (!gathering && !isOpen() && (strangers > 0 || areMembersGone())) {
+            gather(request.untilLsn());
+        } else if (best != null && !isAwaited(best)) {
+            ended = true;
+            receiver.answered(isRestUnknown(best) ? restOf(best) : best, 0);
+        } else {
+            core.backOff(waits++, this::retry);
+        }
+    }
+
+    private void retry() {
+        if (ended) {
+            return;
+        }
+        if (client.retries().allows(waits, core.nowNanos())) {
+            start();
+        } else {
+            core.backOff(waits++, this::retry);
+        }
+    }
+
+    /** Returns the next member to ask, suspects last; null if no other is worth asking. */
+    private @Nullable NodeId next() {
+        NodeId suspect = null;
+        for (NodeId member : members) {
+            if (asked.contains(member)) {
+                continue;
+            }
+            if (core.storageHealth().mayTry(member, core.nowNanos())) {
+                return member;
+            }
+            suspect = member;
+        }
+        boolean asksOthers =
+                gathering
+                        ? best == null ? areMembersGone() : lacks(best) || isRestUnknown(best)
+                        : strangers > 0 && isOpen();
+        if (asksOthers) {
+            for (NodeId other : others) {
+                if (!asked.contains(other) && core.storageHealth().mayTry(other, core.nowNanos())) {
+                    return other;
+                }
+            }
+        }
+        return best == null || best.isEmpty() || lacks(best) ? suspect : null;
+    }
+
+    /** Returns whether the shard may still grow. Only a leader can then say what belongs to it. */
+    private boolean isOpen() {
+        return request.untilLsn() == StreamBounds.OPEN;
+    }
+
+    private boolean lacks(ChangesRead page) {
+        return page.missingToLsn() > request.afterLsn();
+    }
+
+    /** Returns whether a node that currently does not answer may have what the page lacks. */
+    private boolean isAwaited(ChangesRead page) {
+        boolean waits =
+                lacks(page)
+                        ? rules.isPatient()
+                        : isRestUnknown(page) && rules.unknownRest() == UnknownRest.LOST;
+        return waits && isAnySilent();
+    }
+
+    /** A deleted table keeps its list of members, also when their nodes have left the cluster. */
+    private boolean areMembersGone() {
+        return rules.unknownRest() == UnknownRest.LOST
+                && members.stream()
+                        .allMatch(member -> !heard.contains(member) && !isSilent(member));
+    }
+
+    private boolean isAnySilent() {
+        return members.stream().anyMatch(this::isSilent)
+                || others.stream().anyMatch(this::isSilent);
+    }
+
+    private boolean isSilent(NodeId node) {
+        return !heard.contains(node)
+                && core.storageHealth().silentNanos(node, core.nowNanos()) < GONE_NANOS;
+    }
+
+    /** Returns whether the shard is closed, and the page says nothing about what is left of it. */
+    private boolean isRestUnknown(ChangesRead page) {
+        return !isOpen() && !tells(page) && !lacks(page);
+    }
+
+    private ChangesRead restOf(ChangesRead page) {
+        return switch (rules.unknownRest()) {
+            case PENDING -> page;
+            case LOST -> {
+                Invariants.check(
+                        !isAnySilent(),
+                        "records count as lost only if no node is left to ask",
+                        group,
+                        heard);
+                yield new ChangesRead(List.of(), page.readToLsn(), request.untilLsn());
+            }
+            case EMPTY ->
+                    heard.containsAll(members)
+                            ? new ChangesRead(List.of(), request.untilLsn(), 0)
+                            : page;
+        };
+    }
+
+    /** Asks the nodes for their changes, up to an LSN that is known to belong to the shard. */
+    private void gather(long untilLsn) {
+        gathering = true;
+        obstacle = "no node has answered that has all records";
+        gathered = request.ofNode(untilLsn);
+        asked.clear();
+        callNext();
+    }
+
+    private void call(NodeId target) {
+        asked.add(target);
+        Call call = callOf(target);
+        Optional<ToReadChanges> answer = late.getOrDefault(call, Optional.empty());
+        if (answer.isPresent()) {
+            answered(target, answer.get());
+        } else if (late.containsKey(call)
+                && core.storageHealth().hasBacklog(target, core.nowNanos())) {
+            callNext();
+        } else {
+            callId = core.partitionAttempts(false).begin(target, this, core.nowNanos());
+            send(target, call.wanted());
+        }
+    }
+
+    private Call callOf(NodeId target) {
+        return new Call(target, gathering ? gathered : request);
+    }
+
+    private void send(NodeId target, ReadChanges wanted) {
+        core.send(
+                new Envelope(
+                        core.self(),
+                        Address.storage(target),
+                        new PartitionCall(callId, group, wanted, client.at(core.nowNanos()))));
+    }
+
+    @Override
+    public void answered(NodeId from, PartitionResponse response) {
+        core.storageHealth().answered(from);
+        if (ended) {
+            return;
+        }
+        switch (response) {
+            case ChangesRead page when !gathering && !lacks(page) -> {
+                ended = true;
+                if (mayPark(page)) {
+                    new Parked(page).call(from);
+                } else {
+                    receiver.answered(page, 0);
+                }
+            }
+            case StreamShardEnded over -> {
+                ended = true;
+                receiver.answered(over, 0);
+            }
+            case ChangesRead page -> {
+                if (gathering) {
+                    heard.add(from);
+                }
+                if (best == null
+                        || ((tells(page) || members.contains(from)) && isBetter(page, best))) {
+                    best = page;
+                }
+                if (gathering) {
+                    callNext();
+                } else {
+                    gather(isOpen() ? page.readToLsn() : request.untilLsn());
+                }
+            }
+            case PartitionResponse.NotLeader(Optional<NodeId> leader)
+                    when leader.isPresent() && !asked.contains(leader.get()) ->
+                    call(leader.get());
+            case PartitionResponse.NotHere _ -> {
+                strangers++;
+                callNext();
+            }
+            case PartitionResponse.Overloaded _ -> {
+                ended = true;
+                receiver.failed(Overload.NODE.error());
+            }
+            default -> callNext();
+        }
+    }
+
+    /** Returns whether the reader wants to wait, and the wait would end before its deadline. */
+    private boolean mayPark(ChangesRead page) {
+        return waitMillis > 0
+                && page.isEmpty()
+                && page.readToLsn() < request.untilLsn()
+                && client.waits(core.nowNanos() + core.parkedAttempts().timeoutNanos());
+    }
+
+    /** The second call to a leader that had no record. */
+    private final class Parked implements ReplicaCaller {
+        private final ChangesRead empty;
+        private final long sinceNanos = core.nowNanos();
+
+        Parked(ChangesRead empty) {
+            this.empty = empty;
+        }
+
+        void call(NodeId leader) {
+            callId = core.parkedAttempts().begin(leader, this, sinceNanos);
+            send(leader, request.from(empty.readToLsn(), waitMillis));
+        }
+
+        @Override
+        public void answered(NodeId from, PartitionResponse response) {
+            core.storageHealth().answered(from);
+            end(
+                    switch (response) {
+                        case ChangesRead page when !lacks(page) -> page;
+                        case StreamShardEnded over -> over;
+                        default -> empty;
+                    });
+        }
+
+        @Override
+        public void unanswered(NodeId node, boolean certainlyLost) {
+            core.storageHealth().failed(node, core.nowNanos());
+            end(empty);
+        }
+
+        private void end(ToReadChanges answer) {
+            receiver.answered(answer, core.nowNanos() - sinceNanos);
+        }
+    }
+
+    /**
+     * Returns false for the page of a node that was never a member, or whose changes end at the
+     * reader's position.
+     */
+    private boolean tells(ChangesRead page) {
+        return !page.isEmpty() || page.readToLsn() > request.afterLsn();
+    }
+
+    /**
+     * Compares two pages. The best continues at the reader's position. Next comes a page that ends
+     * before the other begins. Next comes a page with changes, since a node without any then lacks
+     * them, even unknowingly. Next, in a deleted table, comes a page that knows of a gap; elsewhere
+     * a replica that lags may yet fill it. Next comes the page that lacks less at its beginning,
+     * and then the one that reaches further.
+     */
+    private boolean isBetter(ChangesRead page, ChangesRead than) {
+        boolean goesOn = tells(page) && !lacks(page);
+        if (goesOn != (tells(than) && !lacks(than))) {
+            return goesOn;
+        }
+        if (precedes(page, than) != precedes(than, page)) {
+            return precedes(page, than);
+        }
+        if (page.isEmpty() != than.isEmpty()) {
+            return than.isEmpty();
+        }
+        if (lacks(page) != lacks(than) && rules.unknownRest() != UnknownRest.PENDING) {
+            return lacks(page);
+        }
+        return page.missingToLsn() != than.missingToLsn()
+                ? page.missingToLsn() < than.missingToLsn()
+                : page.readToLsn() > than.readToLsn();
+    }
+
+    private boolean precedes(ChangesRead page, ChangesRead other) {
+        return page.readToLsn() > Math.max(request.afterLsn(), page.missingToLsn())
+                && page.readToLsn() <= other.missingToLsn();
+    }
+
+    @Override
+    public void unanswered(NodeId node, boolean certainlyLost) {
+        core.storageHealth().failed(node, core.nowNanos());
+        if (ended) {
+            return;
+        }
+        if (!certainlyLost) {
+            core.awaitLate(callId, node, new LateRead(callOf(node)));
+        }
+        callNext();
+    }
+
+    private final class LateRead implements ReplicaCaller {
+        private final Call call;
+
+        LateRead(Call call) {
+            this.call = call;
+            late.putIfAbsent(call, Optional.empty());
+        }
+
+        @Override
+        public void answered(NodeId from, PartitionResponse response) {
+            core.storageHealth().answered(from);
+            if (response instanceof ToReadChanges answer) {
+                core.storageHealth().servedPageLate(from, core.nowNanos());
+                late.put(call, Optional.of(answer));
+            } else {
+                late.remove(call, Optional.empty());
+            }
+        }
+
+        @Override
+        public void unanswered(NodeId node, boolean certainlyLost) {
+            late.remove(call, Optional.empty());
+        }
+    }
+
+    @Override
+    public void expire() {
+        if (!ended) {
+            ended = true;
+            receiver.failed(Failures.noReplica(obstacle));
+        }
+    }
+}

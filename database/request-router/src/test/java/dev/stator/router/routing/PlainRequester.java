@@ -1,0 +1,41 @@
+package dev.stator.router.routing;
+
+import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.Decision;
+import dev.stator.model.table.TableDescriptor;
+import org.jspecify.annotations.Nullable;
+
+/** A client that waits, and has room for every answer. */
+public interface PlainRequester extends Router.Requester {
+    @Override
+    default void uses(String tableName, @Nullable TableDescriptor found) {}
+
+    @Override
+    default boolean reserve(long bytes) {
+        return true;
+    }
+
+    @Override
+    default boolean hasLeft() {
+        return false;
+    }
+
+    @Override
+    default boolean meetsOverload() {
+        return false;
+    }
+
+    @Override
+    default void awaitsLeader() {}
+
+    @Override
+    default void decided(AccessRequest request, Decision decision, boolean isEnforced) {}
+
+    @Override
+    default boolean isDryRun() {
+        return false;
+    }
+
+    @Override
+    default void charge(long costNanos) {}
+}

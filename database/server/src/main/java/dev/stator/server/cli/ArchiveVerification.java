@@ -1,0 +1,280 @@
+package dev.stator.server.cli;
+
+import dev.stator.archive.objects.WrongKeyException;
+import dev.stator.archive.old.Inventory;
+import dev.stator.archive.old.Moments;
+import dev.stator.archive.old.OldArchive;
+import dev.stator.archive.read.ArchiveReader;
+import dev.stator.archive.read.ArchivedItem;
+import dev.stator.archive.read.ArchivedItems;
+import dev.stator.archive.read.NotRestorableException;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldBackup;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldTable;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.Plan;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.archive.ClusterRestore;
+import dev.stator.protocol.archive.ClusterRestore.Entry;
+import dev.stator.protocol.archive.ClusterRestore.State;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.tables.Contents;
+import dev.stator.server.recover.OfflineArchive;
+import dev.stator.server.recover.Progress;
+import dev.stator.server.recover.VerifyState;
+import dev.stator.server.startup.launch.StartFailures;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The part of {@code stator verify} that checks an archive, or one backup in it. It needs no
+ * cluster, and the archive's own cluster may be running.
+ */
+final class ArchiveVerification {
+    private static final String ROW = "%-9s %-12s  %s";
+
+    private final Console console;
+    private final Progress progress;
+
+    ArchiveVerification(Console console) {
+        this.console = console;
+        this.progress = new Progress(console::note);
+    }
+
+    ExitCode run(ArchiveChoice chosen, VerifyState.Choice choice) {
+        String wanted = chosen.backup().orElse(null);
+        try (OfflineArchive archive = chosen.open(progress);
+                VerifyState state =
+                        VerifyState.open(
+                                choice,
+                                archive.origin().subject() + " " + wanted,
+                                // What one key file has opened says nothing about another.
+                                archive.origin().old().epoch()
+                                        + " "
+                                        + archive.origin().place().seal().fingerprint(),
+                                archive.origin().directories(),
+                                console::note)) {
+            try {
+                boolean isSound =
+                        wanted == null
+                                ? verify(archive, state)
+                                : verifyBackups(wanted, archive, state);
+                state.finish();
+                return isSound ? ExitCode.OK : ExitCode.FAILED;
+            } catch (WrongKeyException e) {
+                state.finish(); // This is a result too. The next run may come days later.
+                throw e;
+            }
+        } catch (WrongKeyException e) {
+            return console.fail(ExitCode.USAGE, ArchiveChoice.advice(e));
+        } catch (IOException e) {
+            return console.fail(ExitCode.FAILED, StartFailures.describe(e));
+        }
+    }
+
+    private boolean verify(OfflineArchive archive, VerifyState state) throws IOException {
+        archive.checkAll(state);
+        return archive.read(view -> {
+            Inventory inventory = archive.inventoryOf(view);
+            return report(inventory.promised(), inventory);
+        });
+    }
+
+    private boolean report(Plan plan, Inventory inventory) throws IOException {
+        ClusterRestore.Summary summary = plan.summary();
+        say(
+                "archive   %s, cluster %s, last written %s"
+                        .formatted(
+                                summary.old().place(),
+                                summary.old().cluster(),
+                                Instant.ofEpochMilli(summary.writtenMillis())));
+        summary.damage().forEach(damage -> say("damage    " + damage));
+        List<String> unread = inventory.unreadEpochs();
+        unread.forEach(error -> say("unread    " + error));
+        summary.notes().forEach(note -> say("note      " + note));
+        say("");
+        say(ROW.formatted("state", "account", "what"));
+        boolean isSound = summary.damage().isEmpty() && unread.isEmpty();
+        boolean hasLost = false;
+        for (Planned planned : plan.entries()) {
+            Entry entry = planned.entry();
+            Row row =
+                    switch (planned) {
+                        case OldBackup old -> rowOf(old, summary);
+                        case OldTable old
+                                when !inventory.isPromised(old.record())
+                                        && (entry.state() == State.LOST
+                                                || inventory.isBehind(old.record())) ->
+                                new Row(
+                                        "left out",
+                                        "table "
+                                                + entry.tableName()
+                                                + ": it is not being archived");
+                        case OldTable old -> {
+                            boolean isComplete =
+                                    reportLosses(entry, inventory.lossesOf(old.record()))
+                                            && !inventory.isDamaged(old.record());
+                            isSound &= isComplete;
+                            yield rowOf(old, inventory, isComplete);
+                        }
+                    };
+            isSound &= !row.state().equals("lost") && !row.state().equals("behind");
+            hasLost |= entry.state() == State.LOST && !row.state().equals("left out");
+            say(ROW.formatted(row.state(), entry.accountId(), row.what()));
+        }
+        say("");
+        say(
+                "%s The cluster can be restored to %s%s."
+                        .formatted(
+                                isSound ? "The archive is intact." : "The archive is not intact.",
+                                Instant.ofEpochMilli(summary.atMillis()),
+                                hasLost ? ", except for what is lost or behind" : ""));
+        return isSound;
+    }
+
+    private record Row(String state, String what) {}
+
+    private static String stateOf(Entry entry) {
+        return entry.state() == State.LEFT_OUT
+                ? "left out"
+                : entry.state() == State.LOST ? "lost" : "intact";
+    }
+
+    private static Row rowOf(OldBackup old, ClusterRestore.Summary summary) {
+        Entry entry = old.entry();
+        boolean isElsewhere =
+                entry.state() == State.READY
+                        && !old.backup()
+                                .moment()
+                                .flatMap(TableMoment::old)
+                                .equals(Optional.of(summary.old()));
+        return new Row(
+                isElsewhere ? "elsewhere" : stateOf(entry),
+                nameOf(entry) + (entry.detail().isEmpty() ? "" : ": " + entry.detail()));
+    }
+
+    private static Row rowOf(OldTable old, Inventory inventory, boolean isComplete) {
+        Entry entry = old.entry();
+        Moments moments = inventory.momentsOf(old.record());
+        String state = stateOf(entry);
+        // A table that awaits its first full copy has lost nothing.
+        boolean hasNoWindow = entry.state() == State.LOST && moments.isEmpty();
+        if (hasNoWindow ? isComplete : inventory.isBehind(old.record())) {
+            state = "behind";
+        } else if (entry.state() == State.READY && !isComplete) {
+            state = "damaged";
+        }
+        return new Row(
+                state,
+                "table %s: %s"
+                        .formatted(
+                                entry.tableName(),
+                                entry.state() == State.READY ? moments : entry.detail()));
+    }
+
+    /** Returns whether there is none. */
+    private boolean reportLosses(Entry table, List<Loss> losses) {
+        for (Loss loss : losses) {
+            say(
+                    ROW.formatted(
+                            "lost",
+                            table.accountId(),
+                            "table %s from %s to %s: %s"
+                                    .formatted(
+                                            table.tableName(),
+                                            Instant.ofEpochMilli(
+                                                    TimeUnit.MICROSECONDS.toMillis(
+                                                            loss.fromMicros())),
+                                            Instant.ofEpochMilli(
+                                                    TimeUnit.MICROSECONDS.toMillis(
+                                                            loss.toMicros())),
+                                            loss.cause())));
+        }
+        return losses.isEmpty();
+    }
+
+    private static String nameOf(Entry entry) {
+        return "backup %s of %s%s"
+                .formatted(
+                        entry.backupName().orElseThrow(),
+                        entry.tableName(),
+                        entry.latestMillis() == 0
+                                ? ""
+                                : ", " + Instant.ofEpochMilli(entry.latestMillis()));
+    }
+
+    /** Reads the backups of a name or an ARN as their restores would. */
+    private boolean verifyBackups(String wanted, OfflineArchive archive, VerifyState saved)
+            throws IOException {
+        List<OldBackup> chosen = archive.backupsNamed(wanted);
+        say(ROW.formatted("state", "account", "what"));
+        boolean isSound = true;
+        for (OldBackup old : chosen) {
+            Entry entry = old.entry();
+            String state = stateOf(entry);
+            String detail = entry.detail();
+            try {
+                detail =
+                        entry.state() != State.READY
+                                ? detail
+                                : readItems(old, archive, saved)
+                                        + old.backup()
+                                                .shortfall()
+                                                .map(text -> "; " + text)
+                                                .orElse("");
+            } catch (NotRestorableException e) {
+                state = "lost";
+                detail = e.getMessage();
+            }
+            isSound &= state.equals("intact");
+            say(ROW.formatted(state, entry.accountId(), nameOf(entry) + ": " + detail));
+        }
+        archive.read(OldArchive.View::damage).forEach(damage -> say("damage    " + damage));
+        return isSound;
+    }
+
+    private String readItems(OldBackup old, OfflineArchive archive, VerifyState state)
+            throws IOException {
+        TableMoment moment = old.backup().moment().orElseThrow();
+        return archive.read(moment.old().orElseThrow(), view -> count(view, moment, state));
+    }
+
+    private String count(OldArchive.View view, TableMoment moment, VerifyState state)
+            throws IOException {
+        String name = "%s %s %d".formatted(view.old(), moment.table(), moment.atMicros());
+        Optional<VerifyState.Cursor> saved = state.cursorOf(name);
+        KeyRange rest =
+                saved.map(it -> new KeyRange(new PlacementKey(Bytes.copyOf(it.key())), null))
+                        .orElse(KeyRange.ALL);
+        Contents read =
+                saved.map(it -> new Contents(it.count(), it.measure())).orElse(Contents.NONE);
+        ArchivedItems items =
+                new ArchiveReader(view.epoch(), OfflineArchive.MEMORY_BYTES)
+                        .at(moment.table(), rest, moment.atMicros());
+        for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            if (state.isDue()) {
+                state.note(
+                        name,
+                        new VerifyState.Cursor(
+                                item.key().bytes().unsafeArray(),
+                                read.itemCount(),
+                                read.sizeBytes()));
+            }
+            read = read.plusOne(StoredItem.parse(item.item().unsafeArray()).sizeBytes());
+            long count = read.itemCount();
+            progress.show(() -> "reading the backup: " + count + " items");
+        }
+        return "%d item%s, %d bytes"
+                .formatted(read.itemCount(), read.itemCount() == 1 ? "" : "s", read.sizeBytes());
+    }
+
+    private void say(String line) {
+        console.out().println(line.replaceAll("\\p{Cc}", " "));
+    }
+}

@@ -1,0 +1,155 @@
+package dev.stator.server.config;
+
+import dev.stator.model.policy.Mistake;
+import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyReview;
+import dev.stator.model.policy.Principal;
+import dev.stator.server.endpoint.json.PolicyReader;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * All that the credentials and the files that they name say. It is replaced as a whole.
+ *
+ * @param keys empty to accept any
+ * @param modesOfKeys by access key ID, where a key has a mode of its own
+ * @param digest is equal where the content is, whatever its order and comments. It covers the
+ *     secrets, so guesses could be tested against it: it is never shown
+ */
+public record Identities(
+        List<Credential> keys,
+        Roles roles,
+        PolicyMode mode,
+        Map<String, PolicyMode> modesOfKeys,
+        CredentialRules rules,
+        Doubts doubts,
+        String digest,
+        Rights rights) {
+    private static final int NAMED_MAX = 20;
+
+    public Identities {
+        keys = List.copyOf(keys);
+        modesOfKeys = Map.copyOf(modesOfKeys);
+    }
+
+    /** Returns whether the key's requests are served although policies deny them. */
+    public boolean onlyLogs(String accessKeyId) {
+        return modesOfKeys.getOrDefault(accessKeyId, mode) == PolicyMode.LOG;
+    }
+
+    /** Says for whom policies are not enforced. */
+    public Optional<String> loggingRemark() {
+        List<String> ids =
+                keys.stream().map(Credential::accessKeyId).filter(this::onlyLogs).toList();
+        String whom =
+                ids.size() == keys.size()
+                        ? ""
+                        : " for "
+                                + String.join(", ", ids.subList(0, Math.min(ids.size(), NAMED_MAX)))
+                                + (ids.size() > NAMED_MAX ? " and others" : "");
+        return Optional.of(
+                        "policyMode is log" + whom + ", so requests that policies deny are served")
+                .filter(_ -> keys.isEmpty() ? mode == PolicyMode.LOG : !ids.isEmpty());
+    }
+
+    /** Returns what an operator should know of the policies, in a bounded number of lines. */
+    public List<String> remarks() {
+        List<String> remarks = new ArrayList<>(loggingRemark().stream().toList());
+        List<String> all =
+                Stream.concat(doubts.faults().stream(), doubts.warnings().stream()).toList();
+        all.stream().limit(NAMED_MAX).forEach(remarks::add);
+        if (all.size() > NAMED_MAX) {
+            remarks.add("policies have %d more warnings".formatted(all.size() - NAMED_MAX));
+        }
+        return remarks;
+    }
+
+    /**
+     * Returns the test whether somebody has an ARN, or a user a name. Without keys, everybody may
+     * call.
+     */
+    public PolicyReview.Known names() {
+        return namesOf(keys, roles);
+    }
+
+    static PolicyReview.Known namesOf(List<Credential> keys, Roles roles) {
+        Set<String> known = new HashSet<>();
+        for (String role : roles.byArn().keySet()) {
+            known.add(role);
+            known.add(role.replaceFirst(":iam:(.*):role/(.*/)?", ":sts:$1:assumed-role/"));
+        }
+        for (Credential key : keys) {
+            known.add(key.principal().arn());
+            known.add(key.principal().name());
+        }
+        List.copyOf(known).forEach(arn -> known.add(arn.replaceFirst("::\\d{12}:", "::*:")));
+        Set<String> inAnyCase = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        inAnyCase.addAll(known);
+        return (name, ignoresCase) ->
+                keys.isEmpty()
+                        || (ignoresCase ? inAnyCase : known)
+                                .contains(
+                                        name.replaceFirst("^arn:\\*:", "arn:aws:")
+                                                .replaceFirst("(:assumed-role/[^/]+)/.*", "$1"));
+    }
+
+    /** Returns the different users that an access key ID or an ARN stands for. */
+    public List<Principal> principalsNamed(String name) {
+        return keys.stream()
+                .filter(key -> key.accessKeyId().equals(name) || key.principal().arn().equals(name))
+                .map(Credential::principal)
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Returns the warnings of a resource-based policy, with one for each principal that is nobody
+     * here.
+     */
+    public List<String> warningsOf(Policy policy) {
+        PolicyReview.Known known = names();
+        Stream<String> unknown =
+                policy.principals()
+                        .distinct()
+                        .filter(arn -> !arn.equals("*") && !arn.endsWith(":root"))
+                        .filter(arn -> !known.has(arn, false))
+                        .map(arn -> "The credentials have no principal " + arn);
+        return Stream.concat(policy.warnings().stream(), unknown).toList();
+    }
+
+    /**
+     * Returns why a strict server refuses a valid policy for a table or a stream. No principal is a
+     * reason.
+     */
+    public Optional<String> refusalOf(String json) {
+        return PolicyReader.review("", Policy.Kind.RESOURCE, json, rules.regions())
+                .review()
+                .mistakes()
+                .stream()
+                .findFirst()
+                .map(Mistake::line);
+    }
+
+    static Identities anyKey(PolicyMode mode, CredentialRules rules) {
+        return new Identities(
+                List.of(),
+                Roles.NONE,
+                mode,
+                Map.of(),
+                rules,
+                Doubts.NONE,
+                "",
+                Rights.ofAnyKey(mode));
+    }
+
+    @Override
+    public String toString() {
+        return "Identities" + keys;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.stator.server.config;
+
+import dev.stator.protocol.nodes.NodeRoles;
+import java.nio.file.Path;
+
+/**
+ * A node as the configuration of a cluster lists it.
+ *
+ * @param name unique in the cluster
+ * @param zone the availability zone it stands in
+ * @param rpc where the other nodes reach it, and where it listens for them
+ * @param http where it answers clients if it is a router, and else probes only
+ * @param dataDir on its own host
+ * @param rack within its zone; empty where none is declared
+ */
+public record NodeEntry(
+        String name,
+        String zone,
+        Endpoint rpc,
+        Endpoint http,
+        Path dataDir,
+        NodeRoles roles,
+        String rack) {
+    /** One with all roles, in no rack. */
+    public NodeEntry(String name, String zone, Endpoint rpc, Endpoint http, Path dataDir) {
+        this(name, zone, rpc, http, dataDir, NodeRoles.ALL, "");
+    }
+}

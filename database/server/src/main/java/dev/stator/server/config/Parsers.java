@@ -1,0 +1,223 @@
+package dev.stator.server.config;
+
+import dev.stator.interchange.TypedText;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.protocol.nodes.NodeRoles;
+import dev.stator.protocol.throttling.ThrottlingMode;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.event.Level;
+
+/** The forms that the values of settings have. */
+public final class Parsers {
+    private static final int NAME_LENGTH_MAX = 40;
+    private static final int WEBHOOKS_MAX = 8;
+    private static final int TABLES_MAX = 1_000;
+    private static final String ALERTMANAGER_PATH = "/api/v2/alerts";
+    private static final Pattern PERIOD = Pattern.compile("([1-9][0-9]{0,7})([smhd])");
+    private static final Duration PERIOD_MAX = Duration.ofDays(365);
+
+    static final Parser<Boolean> SWITCH =
+            new Parser<>(
+                    Parser.Form.SWITCH,
+                    "",
+                    Boolean::valueOf,
+                    (top, key, _) -> top.bool(key),
+                    List.of());
+    static final Parser<Integer> PORT = number("PORT", 0, Endpoint.PORT_MAX);
+    static final Parser<Integer> MIB =
+            number("MIB", "a number of MiB from %d to %d", 16, 100_000_000);
+    static final Parser<String> S3_NAME = Parser.text("NAME", S3Access::name);
+    static final Parser<S3Access.Addressing> S3_STYLE =
+            Parser.text("STYLE", S3Access.Addressing::parse);
+
+    /** The flag gives a port, which only this machine reaches. */
+    static final Parser<Endpoint> LISTENER =
+            Parser.text("PORT", PORT.ofFlag().andThen(port -> new Endpoint("127.0.0.1", port)))
+                    .inFile((top, key, _) -> top.parsed(key, Endpoint::parse));
+
+    /** An empty list stands for no origin. */
+    static final Parser<WebOrigins> ORIGINS =
+            Parser.words("ORIGINS", WebOrigins::parse)
+                    .inFile((top, key, _) ->
+                            top.isEmptyList(key)
+                                    ? Optional.of(WebOrigins.parse(List.of()))
+                                    : top.parsedWords(key, WebOrigins::parse));
+
+    private Parsers() {}
+
+    static Parser<Integer> number(String label, int min, int max) {
+        return number(label, "a whole number between %d and %d", min, max);
+    }
+
+    /** The refusal says what is expected, with both bounds put in. */
+    static Parser<Integer> number(String label, String expected, int min, int max) {
+        return Parser.text(
+                label,
+                text -> {
+                    if (!text.matches("[0-9]{1,18}")
+                            || Long.parseLong(text) < min
+                            || Long.parseLong(text) > max) {
+                        throw new ConfigException(
+                                "'" + text + "' is not " + expected.formatted(min, max));
+                    }
+                    return Integer.valueOf(text);
+                });
+    }
+
+    static Parser<Path> path(String label) {
+        return Parser.text(label, text -> TypedText.path(text, ConfigException::new))
+                .inFile((top, key, _) -> top.parsed(key, top::path));
+    }
+
+    /** For a directory that the server creates, or for a place of another kind. */
+    static <T> Parser<T> place(Folder folder, BiFunction<String, Function<String, Path>, T> parse) {
+        return Parser.text("PLACE", text -> parse.apply(text, folder::parse))
+                .inFile((top, key, _) -> folder.read(top, key, parse));
+    }
+
+    static <T> Parser<T> section(List<NestedKey<?>> keys, Function<ConfigSection, T> read) {
+        return Parser.structured(
+                keys,
+                (top, key, _) ->
+                        top.section(key)
+                                .map(section -> {
+                                    T value = read.apply(section);
+                                    NestedKey.refuseOthers(section, keys);
+                                    return value;
+                                }));
+    }
+
+    static Level level(String text) {
+        return ConfigSection.oneOf(
+                text, Level.values(), level -> level.name().toLowerCase(Locale.ROOT));
+    }
+
+    static ThrottlingMode throttling(String text) {
+        return ConfigSection.oneOf(text, ThrottlingMode.values(), ThrottlingMode::word);
+    }
+
+    static NodeRoles roles(List<String> words) {
+        return new NodeRoles(
+                words.stream()
+                        .map(word ->
+                                ConfigSection.oneOf(
+                                        word.strip(), NodeRole.values(), NodeRole::word))
+                        .toList());
+    }
+
+    /** Returns the parser of a key in the configuration file. The credentials read its value. */
+    static Parser<Boolean> besideCredentials(List<NestedKey<?>> nested) {
+        return Parser.structured(
+                nested,
+                (top, key, _) -> {
+                    if (top.has(key) && !top.has("credentials")) {
+                        throw top.refuse(
+                                key, "belongs in the file that has the list 'credentials'");
+                    }
+                    return Optional.of(true).filter(_ -> top.has(key));
+                });
+    }
+
+    /** A name that a node or zone may have. */
+    public static String name(String text) {
+        if (text.length() > NAME_LENGTH_MAX || !text.matches("[a-z0-9]([a-z0-9-]*[a-z0-9])?")) {
+            throw new ConfigException(
+                    "'%s' is not a name of 1 to %d characters a-z, 0-9 and - inside"
+                            .formatted(text, NAME_LENGTH_MAX));
+        }
+        return text;
+    }
+
+    static List<String> tables(List<String> words) {
+        if (words.size() > TABLES_MAX) {
+            throw new ConfigException("at most " + TABLES_MAX + " tables are allowed");
+        }
+        List<String> tables = words.stream().map(String::strip).toList();
+        for (String table : tables) {
+            if (!table.matches("([0-9]{12}/)?([\\w.-]{3,255}|\\*)")) {
+                throw new ConfigException("'" + table + "' is not TABLE or ACCOUNT/TABLE");
+            }
+        }
+        return tables;
+    }
+
+    static Duration period(String text) {
+        Matcher form = PERIOD.matcher(text);
+        if (form.matches()) {
+            long number = Long.parseLong(form.group(1));
+            Duration period =
+                    switch (form.group(2)) {
+                        case "s" -> Duration.ofSeconds(number);
+                        case "m" -> Duration.ofMinutes(number);
+                        case "h" -> Duration.ofHours(number);
+                        default -> Duration.ofDays(number);
+                    };
+            if (period.compareTo(PERIOD_MAX) <= 0) {
+                return period;
+            }
+        }
+        throw new ConfigException(
+                "'" + text + "' is not a period from 1s to 365d, such as 90m, 12h or 7d");
+    }
+
+    /** Reads the address of a server that speaks the API of S3. */
+    public static URI s3Endpoint(String text) {
+        try {
+            URI uri = new URI(text);
+            boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+            if (isHttp
+                    && uri.getUserInfo() == null
+                    && uri.getHost() != null
+                    && uri.getPort() <= Endpoint.PORT_MAX
+                    && uri.getQuery() == null) {
+                return uri;
+            }
+        } catch (URISyntaxException _) {
+            // The refusal below names the form.
+        }
+        if (text.contains("@")) {
+            throw new ConfigException(
+                    "the endpoint must hold no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+        }
+        throw new ConfigException(
+                ConfigException.quotedUrl(text)
+                        + " is not a URL such as http://10.0.0.9:9000"
+                        + TypedText.hostAdvice(text));
+    }
+
+    static List<URI> webhooks(List<String> urls) {
+        if (urls.size() > WEBHOOKS_MAX) {
+            throw new ConfigException("at most " + WEBHOOKS_MAX + " URLs are allowed");
+        }
+        return urls.stream().map(String::strip).map(Parsers::webhook).distinct().toList();
+    }
+
+    /**
+     * A URL without a path is that of an Alertmanager. A refusal does not repeat it: it may hold a
+     * secret.
+     */
+    private static URI webhook(String text) {
+        try {
+            URI url = new URI(text);
+            boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+            if (isHttp && url.getHost() != null && url.getPort() <= Endpoint.PORT_MAX) {
+                boolean isBare = url.getRawPath().length() <= 1 && url.getRawQuery() == null;
+                return isBare ? url.resolve(ALERTMANAGER_PATH) : url;
+            }
+        } catch (URISyntaxException _) {
+            // The refusal below names the form.
+        }
+        throw new ConfigException(
+                "expected URLs such as http://10.0.0.9:9093" + TypedText.hostAdvice(text));
+    }
+}

@@ -1,0 +1,227 @@
+package dev.stator.server.endpoint;
+
+import dev.stator.model.policy.Mistake;
+import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.Principal;
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.Credential;
+import dev.stator.server.config.CredentialsFile;
+import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.Identities;
+import dev.stator.server.config.Rights;
+import dev.stator.server.security.signature.CredentialStore;
+import dev.stator.server.security.sts.IssuerKeys;
+import dev.stator.server.security.sts.Sessions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The access keys and policies in force, which may be replaced while they are in use. */
+public final class AccessKeys implements CredentialStore {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessKeys.class);
+
+    /** So many mistakes of each kind get an alarm. The next follow when they are corrected. */
+    static final int NAMED_MAX = 20;
+
+    private record InForce(
+            Identities identities,
+            Map<String, AccessKey> byId,
+            Sessions sessions,
+            List<Condition> conditions) {}
+
+    private final IssuerKeys issuerKeys = new IssuerKeys();
+    private volatile InForce inForce;
+
+    /** The files of the last reading, up to the one at which it has failed. */
+    private volatile List<Path> files = List.of();
+
+    private volatile List<Condition> conditions = List.of();
+
+    private volatile Consumer<Rights> audit = _ -> {};
+
+    AccessKeys(Identities first) {
+        inForce = index(first);
+        first.remarks().forEach(LOG::warn);
+    }
+
+    /** Tells the rights in force now, and after each reload that changes them. */
+    void tell(Consumer<Rights> recorder) {
+        audit = recorder;
+        recorder.accept(identities().rights());
+    }
+
+    /** Returns a watch that is not started yet. The files may have changed since the start. */
+    FileWatch watch(CredentialsFile source) {
+        try {
+            read(source);
+        } catch (ConfigException refused) {
+            LOG.debug("the watch will report it: {}", refused.line());
+        }
+        return new FileWatch(() -> files, () -> read(source));
+    }
+
+    /** Replaces everything. An invalid file throws and changes nothing. */
+    private void read(CredentialsFile source) {
+        List<Path> opened = new ArrayList<>();
+        try {
+            Identities next = source.load(opened::add);
+            if (!next.digest().equals(identities().digest())) {
+                next.remarks().forEach(LOG::warn);
+                next.keys().forEach(this::warnIfWidened);
+                inForce = index(next);
+                audit.accept(next.rights());
+            } else if (!next.doubts().faults().equals(identities().doubts().faults())) {
+                inForce = index(next);
+            }
+            conditions = List.of();
+        } catch (ConfigException refused) {
+            // Only the place leaves the node: the rest may quote a part of a secret.
+            String place = refused.line().split(": ", 2)[0];
+            conditions =
+                    List.of(
+                            new Condition(
+                                    AlarmKind.CREDENTIALS_INVALID,
+                                    "",
+                                    "the earlier keys and policies stay in force; the node's log names the fault in "
+                                            + place));
+            throw refused;
+        } finally {
+            files = List.copyOf(opened);
+        }
+    }
+
+    /** A file that is cut short looks like this. */
+    private void warnIfWidened(Credential key) {
+        Principal before = find(key.accessKeyId()).map(AccessKey::declared).orElse(null);
+        if (before == null) {
+            return;
+        }
+        List<Policy> had = before.policies();
+        List<Policy> has = key.principal().policies();
+        if (!before.accountId().equals(key.accountId())) {
+            LOG.warn(
+                    "the access key {} has moved from account {} to {}",
+                    key.accessKeyId(),
+                    before.accountId(),
+                    key.accountId());
+        }
+        if (had != null && has == null) {
+            LOG.warn(
+                    "the access key {} has lost its policies, and now has all rights in its account",
+                    key.accessKeyId());
+        } else if (had != null && has != null && denies(has) < denies(had)) {
+            LOG.warn(
+                    "the access key {} has lost {} of its Deny statements",
+                    key.accessKeyId(),
+                    denies(had) - denies(has));
+        }
+    }
+
+    private static long denies(List<Policy> policies) {
+        return policies.stream().mapToLong(Policy::denies).sum();
+    }
+
+    public Identities identities() {
+        return inForce.identities;
+    }
+
+    /**
+     * Returns what is doubtful in the credentials, whether the files are not in force as they are
+     * now, and which issuers' keys cannot be fetched.
+     */
+    public List<Condition> conditions() {
+        return Stream.of(conditions, inForce.conditions, issuerKeys.conditions())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns the issuers' keys, which are fetched once the process has started them. */
+    public IssuerKeys issuerKeys() {
+        return issuerKeys;
+    }
+
+    static List<Condition> conditionsOf(List<Mistake> mistakes) {
+        Map<Condition.Key, Condition> byStatement = new LinkedHashMap<>();
+        for (boolean widens : List.of(true, false)) {
+            AlarmKind kind = widens ? AlarmKind.POLICY_WIDENS_RIGHTS : AlarmKind.POLICY_HAS_MISTAKE;
+            mistakes.stream()
+                    .filter(it -> it.widens() == widens)
+                    .limit(NAMED_MAX)
+                    .map(it -> new Condition(kind, it.place(), it.line()))
+                    .forEach(it -> byStatement.putIfAbsent(it.key(), it));
+        }
+        return List.copyOf(byStatement.values());
+    }
+
+    private static List<Condition> conditionsOf(Identities identities) {
+        List<Condition> all = new ArrayList<>(conditionsOf(identities.doubts().mistakes()));
+        identities.doubts().secrets().stream()
+                .limit(NAMED_MAX)
+                .forEach(it ->
+                        all.add(
+                                new Condition(
+                                        AlarmKind.SECRET_LOOKS_LIKE_VARIABLE,
+                                        it.accessKeyId(),
+                                        it.line())));
+        identities
+                .loggingRemark()
+                .ifPresent(it -> all.add(new Condition(AlarmKind.POLICIES_NOT_ENFORCED, "", it)));
+        return all;
+    }
+
+    @Override
+    public Optional<AccessKey> find(String accessKeyId) {
+        return Optional.ofNullable(inForce.byId.get(accessKeyId));
+    }
+
+    Sessions sessions() {
+        return inForce.sessions;
+    }
+
+    @Override
+    public Optional<AccessKey> findSession(String accessKeyId, String token) {
+        return sessions().find(accessKeyId, token);
+    }
+
+    @Override
+    public Optional<String> accountOf(String accessKeyId) {
+        return CredentialStore.super
+                .accountOf(accessKeyId)
+                .or(() -> sessions().accountOf(accessKeyId));
+    }
+
+    @Override
+    public List<Principal> principalsNamed(String name) {
+        return identities().principalsNamed(name);
+    }
+
+    private InForce index(Identities identities) {
+        Map<String, AccessKey> keys = new HashMap<>();
+        for (Credential credential : identities.keys()) {
+            Optional<Session> session =
+                    credential
+                            .sessionToken()
+                            .map(token -> new Session(token, credential.expires()));
+            keys.put(
+                    credential.accessKeyId(),
+                    new AccessKey(
+                            credential.secretAccessKey(),
+                            credential.accountId(),
+                            session,
+                            credential.principal()));
+        }
+        issuerKeys.follow(identities.roles().issuers().values());
+        return new InForce(
+                identities, keys, new Sessions(identities, issuerKeys), conditionsOf(identities));
+    }
+}

@@ -1,0 +1,192 @@
+package dev.stator.server.endpoint;
+
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.TlsFiles;
+import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.endpoint.console.ConsoleSite;
+import dev.stator.server.endpoint.http.ApiHandler;
+import dev.stator.server.endpoint.http.BrowserAccess;
+import dev.stator.server.endpoint.http.HttpServer;
+import dev.stator.server.endpoint.http.HttpServerConfig;
+import dev.stator.server.endpoint.http.PeerAccess;
+import dev.stator.server.roles.runtime.LoopHost;
+import dev.stator.server.roles.runtime.SocketLoopHost;
+import dev.stator.server.security.audit.AuditLog;
+import dev.stator.server.security.signature.CanaryKey;
+import dev.stator.server.security.signature.SigV4Verifier;
+import dev.stator.server.security.tls.TlsIdentity;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailures;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The HTTP listener for clients. It reloads access keys and certificates when their files change.
+ */
+public final class ClientListener implements AutoCloseable {
+    private static final String SERVICE = "dynamodb";
+    private static final int EVENT_LOOPS_MAX = 4;
+
+    private final HttpServer http;
+    private final ClientAccess access;
+    private final AccessKeys keys;
+    private final List<FileWatch> watches;
+    private final Optional<TlsIdentity> tls;
+
+    /**
+     * What is behind the listener.
+     *
+     * @param regions empty unless each has a cluster of its own here
+     */
+    public record Served(
+            ApiHandler handler,
+            Optional<CanaryKey> canaryKey,
+            List<PeerAccess> peers,
+            List<String> regions,
+            AuditLog audit) {}
+
+    private ClientListener(
+            HttpServer http,
+            List<FileWatch> watches,
+            Optional<TlsIdentity> tls,
+            ClientAccess access,
+            AccessKeys keys) {
+        this.access = access;
+        this.keys = keys;
+        this.tls = tls;
+        this.http = http;
+        this.watches = watches;
+    }
+
+    /**
+     * @param sharedThreads the threads to run on; if empty, the listener starts its own
+     */
+    public static ClientListener start(
+            Endpoint endpoint,
+            ClientAccess access,
+            MemoryBudget memory,
+            Served served,
+            Optional<MultiThreadIoEventLoopGroup> sharedThreads)
+            throws StartException {
+        List<FileWatch> watches = new ArrayList<>();
+        AccessKeys keys = new AccessKeys(access.identities());
+        access.source().map(keys::watch).ifPresent(watches::add);
+        keys.tell(served.audit::recordRights);
+        SigV4Verifier ofClients = verifier(access, keys);
+        SigV4Verifier verifier = served.canaryKey.map(ofClients::with).orElse(ofClients);
+        Optional<TlsIdentity> tls = access.tls().map(files -> identity(files, watches));
+        int loops = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, EVENT_LOOPS_MAX);
+        List<String> regions =
+                served.regions.isEmpty() ? List.of(access.regionName()) : served.regions;
+        HttpServerConfig config =
+                new HttpServerConfig(
+                        endpoint.host(),
+                        endpoint.port(),
+                        loops,
+                        regions.getFirst(),
+                        HttpServerConfig.Limits.buffering(memory.requestBytes()),
+                        HttpServerConfig.Timeouts.DEFAULT,
+                        console(access, regions),
+                        new BrowserAccess(access.origins(), access.hostsAt(endpoint)),
+                        access.proxies(),
+                        served.peers,
+                        keys::sessions,
+                        served.audit);
+        try {
+            HttpServer http =
+                    HttpServer.start(config, tls, verifier, served.handler, sharedThreads);
+            watches.forEach(FileWatch::start);
+            served.audit.start();
+            return new ClientListener(http, watches, tls, access, keys);
+        } catch (IOException e) {
+            throw StartFailures.ofListening(endpoint, e);
+        }
+    }
+
+    private static Optional<ConsoleSite> console(ClientAccess access, List<String> regions) {
+        return access.console()
+                ? Optional.of(new ConsoleSite(regions, !access.credentials().isEmpty()))
+                : Optional.empty();
+    }
+
+    /** Returns the verifier of signatures. It accepts every key if none is configured. */
+    private static SigV4Verifier verifier(ClientAccess access, AccessKeys keys) {
+        if (access.credentials().isEmpty()) {
+            return SigV4Verifier.permissive();
+        }
+        return SigV4Verifier.strict(
+                new SigV4Verifier.Keys(keys, SERVICE, access.region(), InstantSource.system()));
+    }
+
+    private static TlsIdentity identity(TlsFiles files, List<FileWatch> watches) {
+        TlsIdentity identity = new TlsIdentity(files);
+        watches.add(new FileWatch(files.paths(), identity::read));
+        return identity;
+    }
+
+    public ClientAccess access() {
+        return access;
+    }
+
+    public AccessKeys keys() {
+        return keys;
+    }
+
+    public InetSocketAddress address() {
+        return http.address();
+    }
+
+    public AuditLog audit() {
+        return http.audit();
+    }
+
+    public HttpServer server() {
+        return http;
+    }
+
+    /** Returns the URL at which this process reaches the listener. */
+    public URI ownUrl() {
+        InetAddress bound = address().getAddress();
+        InetAddress host = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
+        return URI.create(
+                (tls.isPresent() ? "https://" : "http://")
+                        + new Endpoint(host.getHostAddress(), address().getPort()));
+    }
+
+    /** Returns when the certificate expires; empty without TLS. */
+    public Optional<Instant> certificateEnd() {
+        return tls.map(TlsIdentity::end);
+    }
+
+    public int openConnections() {
+        return http.openConnections();
+    }
+
+    /** Returns the HTTP threads, which can run other loops too. They end with the listener. */
+    public List<LoopHost> threads() {
+        return http.eventLoops().stream().<LoopHost>map(SocketLoopHost::new).toList();
+    }
+
+    /** Stops accepting requests, and lets those in progress finish. */
+    public void finish() {
+        http.finish();
+    }
+
+    @Override
+    public void close() {
+        watches.forEach(FileWatch::close);
+        http.close();
+        keys.issuerKeys().close();
+        audit().close();
+    }
+}

@@ -1,0 +1,448 @@
+package dev.stator.server.endpoint;
+
+import dev.stator.model.admin.ControlCall.ListRemarks;
+import dev.stator.model.admin.ControlCall.Remarks;
+import dev.stator.model.policy.Mistake;
+import dev.stator.model.policy.Policy;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.jobs.LoadPort;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Recipients;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.replication.NodeId;
+import dev.stator.router.consumertable.RequestPort;
+import dev.stator.router.operations.admin.OperatorRequest;
+import dev.stator.router.operations.admin.OperatorResponse;
+import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.TriggerRules;
+import dev.stator.router.operations.tables.ListTablesRequest;
+import dev.stator.router.routing.Authorizer;
+import dev.stator.router.routing.Caller;
+import dev.stator.router.routing.Router;
+import dev.stator.router.routing.RouterLimits;
+import dev.stator.router.routing.RouterPlace;
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.Identities;
+import dev.stator.server.config.SeedConfig;
+import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.endpoint.http.ApiCall;
+import dev.stator.server.endpoint.http.ApiHandler;
+import dev.stator.server.endpoint.json.PolicyReader;
+import dev.stator.server.endpoint.json.PolicyWarnings;
+import dev.stator.server.network.transport.Transport;
+import dev.stator.server.roles.buckets.Buckets;
+import dev.stator.server.roles.node.LocalTransport;
+import dev.stator.server.roles.runtime.LocalRequester;
+import dev.stator.server.roles.runtime.ProcessMeter;
+import dev.stator.server.roles.runtime.RouterClocks;
+import dev.stator.server.roles.runtime.RouterRunner;
+import dev.stator.server.roles.triggers.EventFilter;
+import dev.stator.server.roles.triggers.FunctionCatalog;
+import dev.stator.server.security.signature.CallerIdentity;
+import dev.stator.server.startup.seed.LocalCalls;
+import dev.stator.server.startup.seed.Seed;
+import dev.stator.server.startup.seed.SeedException;
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The request routers of this process: one for each event loop of HTTP. */
+public final class Routers implements ApiHandler, LocalTransport.RouterSide {
+    private static final Logger LOG = LoggerFactory.getLogger(Routers.class);
+
+    /** The instance number of the router that probes whether the cluster is ready. */
+    private static final int PROBE = -1;
+
+    private static final int SEED = -2;
+
+    /**
+     * The router for the control plane. Its messages cross the network, where an instance cannot be
+     * negative.
+     */
+    private static final int OPERATORS = Integer.MAX_VALUE;
+
+    private static final int TRIGGERS = OPERATORS - 1;
+    private static final int LINK = OPERATORS - 2;
+
+    private final NodeId node;
+    private volatile List<ClusterNode> cluster;
+    private final ClientAccess access;
+    private final boolean inOneProcess;
+    private final Transport transport;
+    private final Supplier<RouterClocks> clocks;
+    private final Supplier<Throttling> throttling;
+    private final IntSupplier featureLevel;
+
+    /** Counts the changes of tables that the MemDS nodes of this process have received. */
+    private final AtomicLong tableChanges = new AtomicLong();
+
+    private final Map<Integer, RouterRunner> byInstance = new ConcurrentHashMap<>();
+    private final ProcessMeter meter;
+    private volatile RouterLimits limits = RouterLimits.DEFAULT;
+    private final PolicyWarnings warnings = new PolicyWarnings();
+    private volatile Supplier<Identities> identities;
+    private final StoredPolicies policies;
+    private volatile TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
+    private volatile Function<Executor, Peers> link = _ -> Peers.NONE;
+
+    /**
+     * @param node the node whose zone the routers are in
+     * @param access supplies the cluster's region
+     * @param inOneProcess whether all nodes of the cluster are in this process
+     * @param clocks supplies the clocks of each router
+     */
+    public Routers(
+            NodeId node,
+            List<ClusterNode> cluster,
+            ClientAccess access,
+            boolean inOneProcess,
+            Transport transport,
+            Supplier<RouterClocks> clocks,
+            Supplier<Throttling> throttling,
+            IntSupplier featureLevel,
+            MemoryBudget memory) {
+        this.node = node;
+        this.cluster = cluster;
+        this.access = access;
+        this.identities = access::identities;
+        this.policies = new StoredPolicies(() -> identities.get());
+        this.inOneProcess = inOneProcess;
+        this.transport = transport;
+        this.clocks = clocks;
+        this.throttling = throttling;
+        this.featureLevel = featureLevel;
+        this.meter = new ProcessMeter(byInstance.values(), memory.tableHistoryBytes());
+    }
+
+    /**
+     * Lets event source mappings use these. To be called before the first request.
+     *
+     * @param changed is run, by any thread, when a router has written a mapping
+     */
+    public Routers offering(
+            FunctionCatalog functions, Optional<Buckets> buckets, Runnable changed) {
+        triggerRules =
+                new TriggerRules(
+                        functions::concurrency,
+                        (account, name) ->
+                                buckets.filter(it -> it.allows(account, name)).isPresent(),
+                        functions::queuesOf,
+                        EventFilter::problemOf,
+                        changed);
+        return this;
+    }
+
+    /**
+     * Lets requests call other regions. To be called before the first request.
+     *
+     * @param peers returns them for the thread that is to get the answers
+     */
+    public void use(Function<Executor, Peers> peers) {
+        link = peers;
+    }
+
+    /** Follows the reloads of the credentials. Any thread may call it. */
+    public void follow(AccessKeys keys) {
+        identities = keys::identities;
+    }
+
+    /**
+     * Returns the mistakes in the policies of tables and streams. To be called about once a second.
+     *
+     * @param loop as for {@link #administer}
+     */
+    public List<Condition> lookAtPolicies(EventLoop loop) {
+        return policies.look((request, then) -> administer(loop, request, then));
+    }
+
+    /** Sets the longest round trip between two zones. To be called before the first request. */
+    public Routers across(int roundTripMillis) {
+        limits = RouterLimits.across(roundTripMillis);
+        return this;
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return limits.roundTripNanos();
+    }
+
+    public ProcessMeter meter() {
+        return meter;
+    }
+
+    /** Passes a new list of nodes to all routers. Any thread may call it. */
+    public synchronized void know(List<ClusterNode> nodes) {
+        cluster = nodes;
+        byInstance.values().forEach(router -> router.know(nodes));
+    }
+
+    /**
+     * Sends a request to the control plane. Any thread may call it.
+     *
+     * @param loop runs the router, if this call has to create it
+     */
+    public void administer(EventLoop loop, AdminRequest request, Consumer<AdminResponse> then) {
+        router(OPERATORS, loop).administer(request, then);
+    }
+
+    /**
+     * Returns the port through which the loaders of jobs write.
+     *
+     * @param loop runs the router, if a load has to create it
+     */
+    public LoadPort loads(EventLoop loop) {
+        return (table, rows, then) -> router(OPERATORS, loop).load(table, rows, then);
+    }
+
+    /**
+     * Returns, for each region, the port through which triggers read streams and keep their state.
+     *
+     * @param loop runs the router and gets the answers. Only it may use the port
+     */
+    public Function<String, RequestPort> ofTriggers(EventLoop loop) {
+        return portsOf(TRIGGERS, loop);
+    }
+
+    /** Returns the same for the replicator and its link. */
+    public Function<String, RequestPort> ofLink(EventLoop loop) {
+        return portsOf(LINK, loop);
+    }
+
+    private Function<String, RequestPort> portsOf(int instance, EventLoop loop) {
+        Consumer<Runnable> later =
+                task -> {
+                    if (!loop.isShuttingDown()) {
+                        loop.execute(task);
+                    }
+                };
+        return region ->
+                (accountId, request, answered, failed) ->
+                        router(instance, loop)
+                                .run(
+                                        request,
+                                        new Caller(accountId, Caller.INTERNAL_KEY, region),
+                                        new LocalRequester(
+                                                response ->
+                                                        later.accept(
+                                                                () -> answered.accept(response)),
+                                                error -> later.accept(() -> failed.accept(error))));
+    }
+
+    /**
+     * Tells the routers that a MemDS node of this process has a changed table. Any thread may call
+     * it.
+     */
+    public void tablesChanged() {
+        tableChanges.incrementAndGet();
+    }
+
+    @Override
+    public void handle(ApiCall call) {
+        RouterRunner router = router(call.eventLoopIndex(), call.eventLoop());
+        router.run(call.request(), callerOf(call, access), requesterOf(call));
+    }
+
+    /** Adds the remarks on this router's credentials to those of the control plane. */
+    private Router.Requester requesterOf(ApiCall call) {
+        if (!(call.request() instanceof OperatorRequest(var _, ListRemarks list))
+                || call.isDryRun()) {
+            return call;
+        }
+        return call.changingAnswer(response -> {
+            List<String> all = new ArrayList<>(identities.get().remarks());
+            policies.mistakes().stream()
+                    .limit(AccessKeys.NAMED_MAX)
+                    .map(Mistake::line)
+                    .forEach(all::add);
+            if (response instanceof OperatorResponse(var _, Remarks(List<String> told))) {
+                all.addAll(told);
+            }
+            return new OperatorResponse<>(list, new Remarks(all));
+        });
+    }
+
+    private Policy readPolicy(String name, String json) {
+        Policy policy = PolicyReader.parse(name, Policy.Kind.RESOURCE, json);
+        warnings.log(name, identities.get().warningsOf(policy));
+        return policy;
+    }
+
+    /** Runs a probe. It fails the call, or goes on without an answer to it. */
+    public void probe(ApiCall call, Runnable isReady) {
+        router(call.eventLoopIndex(), call.eventLoop())
+                .run(
+                        call.request(),
+                        callerOf(call, access),
+                        new LocalRequester(_ -> call.eventLoop().execute(isReady), call::fail));
+    }
+
+    /** Returns who has signed a request, as the router's authorizer sees it. */
+    public static Caller callerOf(ApiCall call, ClientAccess access) {
+        CallerIdentity signer = call.caller();
+        return new Caller(
+                signer.accountId(),
+                signer.accessKeyId(),
+                access.regionFor(signer.region()),
+                signer.declared(),
+                call.connection());
+    }
+
+    /** Tells whether the router of a call can ask a MemDS node. */
+    public void askMemDs(ApiCall call, Consumer<Boolean> then) {
+        router(call.eventLoopIndex(), call.eventLoop()).askMemDs(then);
+    }
+
+    private RouterRunner router(int instance, EventLoop loop) {
+        RouterRunner known = byInstance.get(instance);
+        return known != null ? known : create(instance, loop);
+    }
+
+    /**
+     * Creates a router. It is synchronized with {@link #know}, so that no router misses a list of
+     * nodes.
+     */
+    private synchronized RouterRunner create(int instance, EventLoop loop) {
+        RouterPlace place =
+                new RouterPlace(
+                        new Address(node, Address.Role.ROUTER, instance),
+                        cluster,
+                        access.regionName(),
+                        inOneProcess,
+                        tableChanges::get,
+                        // The seed is loaded before any client is served.
+                        instance == SEED ? () -> Throttling.UNAVAILABLE : throttling,
+                        featureLevel);
+        return byInstance.computeIfAbsent(
+                instance,
+                _ ->
+                        new RouterRunner(
+                                        place,
+                                        limits,
+                                        new Authorizer(
+                                                key -> identities.get().onlyLogs(key),
+                                                this::readPolicy,
+                                                access.region().isEmpty(),
+                                                policies),
+                                        transport,
+                                        loop,
+                                        clocks.get(),
+                                        instance == SEED ? _ -> {} : meter::add)
+                                .using(triggerRules, link));
+    }
+
+    /**
+     * Asks for a list of tables until there is one: then the system group has a leader and the
+     * control plane has read its tables. The router bounds each attempt.
+     */
+    public void awaitReadiness() throws InterruptedException {
+        DefaultEventLoop loop = new DefaultEventLoop();
+        try {
+            RouterRunner probe = router(PROBE, loop);
+            while (!ask(probe, loop)) {
+                LOG.warn(
+                        "still starting: the metadata of the cluster has no leader yet, for which two of"
+                                + " three nodes need their copies of it");
+            }
+        } finally {
+            byInstance.remove(PROBE);
+            loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static boolean ask(RouterRunner probe, EventLoop loop) throws InterruptedException {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        Router.Requester requester =
+                new LocalRequester(_ -> answered.complete(true), _ -> answered.complete(false));
+        loop.execute(() ->
+                probe.run(
+                        new ListTablesRequest(Optional.empty(), 1),
+                        new Caller(
+                                CallerIdentity.ANY_ACCOUNT_ID,
+                                Caller.INTERNAL_KEY,
+                                ClientAccess.DEFAULT_REGION),
+                        requester));
+        try {
+            return answered.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Loads a seed directory into the cluster through temporary routers.
+     *
+     * @param regions the routers of all regions of this process, these first
+     */
+    public void seed(SeedConfig seed, @Nullable Path notes, String accountId, List<Routers> regions)
+            throws IOException, InterruptedException, SeedException {
+        DefaultEventLoop loop = new DefaultEventLoop();
+        try {
+            SequencedMap<String, LocalCalls> calls = new LinkedHashMap<>();
+            for (Routers region : regions) {
+                String name = region.access.regionName();
+                Caller caller = new Caller(accountId, Caller.INTERNAL_KEY, name);
+                calls.put(name, new LocalRouter(region.router(SEED, loop), loop, caller));
+            }
+            new Seed(seed, calls, notes)
+                    .load(
+                            function -> triggerRules.hasFunction(accountId, function),
+                            triggerRules.queues().apply(accountId));
+        } finally {
+            regions.forEach(region -> region.byInstance.remove(SEED));
+            loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Delivers a message to its router. Any thread may call it. */
+    @Override
+    public void deliver(Envelope envelope) {
+        RouterRunner router = byInstance.get(envelope.to().instance());
+        if (router != null && Recipients.isFor(envelope.message(), Address.Role.ROUTER)) {
+            router.deliver(envelope);
+        }
+    }
+
+    /** Tells a router that its message will certainly not arrive. Any thread may call it. */
+    @Override
+    public void undelivered(Envelope envelope) {
+        RouterRunner router = byInstance.get(envelope.from().instance());
+        if (envelope.from().role() == Address.Role.ROUTER && router != null) {
+            router.undelivered(envelope);
+        }
+    }
+
+    /** Tells all routers that the connection to a node was lost. Any thread may call it. */
+    @Override
+    public void disconnected(NodeId lost) {
+        byInstance.values().forEach(router -> router.disconnected(lost));
+    }
+
+    /** Ends the calls to a node that are at least this old. Any thread may call it. */
+    public void giveUp(NodeId node, long ageNanos) {
+        byInstance.values().forEach(router -> router.giveUp(node, ageNanos));
+    }
+}

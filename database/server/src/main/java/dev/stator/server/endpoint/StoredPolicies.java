@@ -1,0 +1,160 @@
+package dev.stator.server.endpoint;
+
+import dev.stator.model.policy.Mistake;
+import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyReview;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.router.routing.Authorizer;
+import dev.stator.server.config.Identities;
+import dev.stator.server.endpoint.json.PolicyReader;
+import dev.stator.server.endpoint.json.PolicyWarnings;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Finds the mistakes in the resource-based policies that the routers of this process have met, also
+ * when the credentials change. Only the control plane knows whether a policy is in force, so it is
+ * asked after each meeting, and again while a mistake lasts. Any thread may call it.
+ */
+final class StoredPolicies implements Authorizer.Review {
+    /** Beyond it, the one that was met first is forgotten until it is met again. */
+    private static final int POLICIES_MAX = 10_000;
+
+    private static final int QUESTIONS_PER_LOOK = 10;
+
+    private final Supplier<Identities> identities;
+    private final PolicyWarnings warnings = new PolicyWarnings();
+    private final SequencedSet<DescribeAccess> met = new LinkedHashSet<>();
+
+    /** Those that have a mistake, or could get one by a change of the credentials. */
+    private final SequencedMap<DescribeAccess, PolicyReview> reviews = new LinkedHashMap<>();
+
+    /** The one that was confirmed longest ago comes first. */
+    private final SequencedMap<DescribeAccess, List<Mistake>> mistakes = new LinkedHashMap<>();
+
+    private Identities judgedWith;
+    private PolicyReview.Known known;
+    private int openQuestions;
+
+    StoredPolicies(Supplier<Identities> identities) {
+        this.identities = identities;
+        judgedWith = identities.get();
+        known = judgedWith.names();
+    }
+
+    @Override
+    public synchronized void met(DescribeAccess resource) {
+        if (met.size() < POLICIES_MAX) {
+            met.add(resource);
+        }
+    }
+
+    @Override
+    public Optional<String> refusalOf(String json) {
+        Identities now = identities.get();
+        return now.rules().isStrict() ? now.refusalOf(json) : Optional.empty();
+    }
+
+    synchronized List<Mistake> mistakes() {
+        return mistakes.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Mistake::place))
+                .toList();
+    }
+
+    /** Returns what is known, and asks for what is due. To be called about once a second. */
+    List<Condition> look(BiConsumer<AdminRequest, Consumer<AdminResponse>> ask) {
+        due().forEach(resource -> ask.accept(resource, answer -> take(resource, answer)));
+        return AccessKeys.conditionsOf(mistakes());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each reload makes another one.
+    private synchronized List<DescribeAccess> due() {
+        Identities now = identities.get();
+        if (now != judgedWith) {
+            judgedWith = now;
+            known = now.names();
+            reviews.forEach((resource, review) -> {
+                if (!judged(resource, review).isEmpty()) {
+                    met(resource);
+                }
+            });
+        }
+        List<DescribeAccess> due = new ArrayList<>();
+        if (openQuestions == 0) {
+            while (!met.isEmpty() && due.size() < QUESTIONS_PER_LOOK) {
+                due.add(met.removeFirst());
+            }
+            mistakes.keySet().stream().limit(2).forEach(due::add);
+            openQuestions = due.size();
+        }
+        return due;
+    }
+
+    private List<Mistake> judged(DescribeAccess resource, PolicyReview review) {
+        return review.among(known).stream().map(it -> it.in(Authorizer.nameOf(resource))).toList();
+    }
+
+    /** Requests wait for the lock, so the review is made outside it. */
+    private void take(DescribeAccess resource, AdminResponse answer) {
+        if (answer instanceof AdminResponse.Access access) {
+            keep(
+                    resource,
+                    access.policy()
+                            .flatMap(this::review)
+                            .filter(it -> !it.mistakes().isEmpty() || !it.denied().isEmpty()));
+        } else {
+            askAgain(resource);
+        }
+    }
+
+    private synchronized void askAgain(DescribeAccess resource) {
+        openQuestions--;
+        met(resource);
+    }
+
+    private synchronized void keep(DescribeAccess resource, Optional<PolicyReview> review) {
+        openQuestions--;
+        reviews.remove(resource);
+        mistakes.remove(resource);
+        if (review.isEmpty()) {
+            return;
+        }
+        reviews.put(resource, review.get());
+        List<Mistake> found = judged(resource, review.get());
+        if (!found.isEmpty()) {
+            mistakes.put(resource, found);
+            warnings.log("a mistake", found.stream().map(Mistake::line).toList());
+        }
+        if (reviews.size() > POLICIES_MAX) {
+            mistakes.remove(reviews.pollFirstEntry().getKey());
+        }
+    }
+
+    /** The requests for a table whose policy cannot be read fail, and say so. */
+    private Optional<PolicyReview> review(String json) {
+        try {
+            return Optional.of(
+                    PolicyReader.review(
+                                    "",
+                                    Policy.Kind.RESOURCE,
+                                    json,
+                                    identities.get().rules().regions())
+                            .review());
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * What the server has for the console: its files, and the conversion of files with items. The
+ * console itself is in {@code database/console}.
+ */
+@NullMarked
+package dev.stator.server.endpoint.console;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,146 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.Decision;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.routing.Caller;
+import dev.stator.router.routing.Router;
+import dev.stator.server.endpoint.json.ParseMemory;
+import dev.stator.server.security.signature.CallerIdentity;
+import io.netty.channel.EventLoop;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request that wants an answer. The first answer counts, whether it is a response or an error,
+ * and any thread may give it; later ones are dropped, as is an answer that comes after the deadline
+ * or after the client has gone.
+ */
+public class ApiCall implements Router.Requester {
+    private final ApiRequest request;
+    private final CallerIdentity caller;
+    private final Exchange exchange;
+
+    ApiCall(ApiRequest request, CallerIdentity caller, Exchange exchange) {
+        this.request = request;
+        this.caller = caller;
+        this.exchange = exchange;
+        exchange.begins(request, caller);
+    }
+
+    /** A further call within the same HTTP request. */
+    ApiCall(ApiCall outer, ApiRequest request, CallerIdentity caller) {
+        this.request = request;
+        this.caller = caller;
+        this.exchange = outer.exchange;
+    }
+
+    /** Returns this call with a change of its answer. It must be no dry run. */
+    public ApiCall changingAnswer(UnaryOperator<ApiResponse> change) {
+        return new ApiCall(this, request, caller) {
+            @Override
+            public void answer(ApiResponse response) {
+                super.answer(change.apply(response));
+            }
+        };
+    }
+
+    ParseMemory parseMemory(int textBytes) {
+        return exchange.reservation().forParsing(textBytes);
+    }
+
+    public ApiRequest request() {
+        return request;
+    }
+
+    /** Whether it only asks if requests can be served; any answer says that they can. */
+    public boolean isProbe() {
+        return exchange.isAboutReadiness();
+    }
+
+    public CallerIdentity caller() {
+        return caller;
+    }
+
+    public Caller.Connection connection() {
+        return exchange.source();
+    }
+
+    /** Of the regions behind one port, it counts for that of this index rather than the first. */
+    public void countsForRegion(int index) {
+        exchange.countsForRegion(index);
+    }
+
+    /** As the client is told it: 52 letters and digits. */
+    String requestId() {
+        return exchange.requestId().toString();
+    }
+
+    LoopContext loop() {
+        return exchange.loop();
+    }
+
+    /** Which of the server's event loops the connection belongs to, from 0. */
+    public int eventLoopIndex() {
+        return loop().index();
+    }
+
+    /** The event loop of the connection. */
+    public EventLoop eventLoop() {
+        return loop().eventLoop();
+    }
+
+    @Override
+    public void uses(String tableName, @Nullable TableDescriptor found) {
+        exchange.uses(tableName);
+        exchange.uses(request, tableName, found);
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        return exchange.reservation().tryTake(bytes);
+    }
+
+    @Override
+    public boolean hasLeft() {
+        return exchange.isGivenUp();
+    }
+
+    @Override
+    public boolean meetsOverload() {
+        return loop().turns().isOverloaded();
+    }
+
+    @Override
+    public void decided(AccessRequest part, Decision decision, boolean isEnforced) {
+        exchange.decided(request, part, decision, isEnforced);
+    }
+
+    @Override
+    public boolean isDryRun() {
+        return false;
+    }
+
+    @Override
+    public void charge(long costNanos) {
+        exchange.charge(costNanos);
+    }
+
+    @Override
+    public void awaitsLeader() {
+        exchange.leaveWindow();
+    }
+
+    @Override
+    public void answer(ApiResponse response) {
+        exchange.answer(response);
+    }
+
+    @Override
+    public void fail(ApiError error) {
+        exchange.fail(error);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.server.config.WebOrigins;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What web pages may ask of the server.
+ *
+ * @param hosts accepts the Host headers under which the server answers
+ */
+public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
+    static final BrowserAccess ANY = new BrowserAccess(WebOrigins.ANY, _ -> true);
+
+    /** Returns the value of Access-Control-Allow-Origin, if the page may read the response. */
+    @Nullable String allowed(String origin) {
+        return origins.allowsAny() ? "*" : origins.allows(origin) ? origin : null;
+    }
+
+    /** Refuses a request that a browser sends for a page which this server has not served. */
+    void refuseOtherOrigins(HttpRequest request, RequestTarget target) {
+        String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+        // Browsers send this header only to HTTPS and local addresses. It survives a proxy.
+        String relation = request.headers().get("sec-fetch-site");
+        String cause =
+                origin != null && allowed(origin) == null
+                        ? ": the setting 'allowedOrigins' does not list it"
+                        : "";
+
+        if (origin != null
+                && !(relation == null ? isOf(target, origin) : relation.equals("same-origin"))) {
+            throw new ApiException(
+                    new ApiError.AccessDenied(
+                            "A web page of another origin may not make this call" + cause));
+        }
+    }
+
+    private static boolean isOf(RequestTarget target, String origin) {
+        return origin.equalsIgnoreCase("http://" + target.host())
+                || origin.equalsIgnoreCase("https://" + target.host());
+    }
+}

@@ -1,0 +1,144 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.model.admin.PolicyCall.AccessExplanation;
+import dev.stator.model.admin.PolicyCall.ExplainAccess;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.Decision;
+import dev.stator.model.policy.Principal;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.admin.OperatorRequest;
+import dev.stator.router.operations.admin.OperatorResponse;
+import dev.stator.router.routing.Caller;
+import dev.stator.router.routing.Router;
+import dev.stator.server.endpoint.json.ApiJson;
+import dev.stator.server.security.explain.Decisions;
+import dev.stator.server.security.explain.ExplainedCall;
+import dev.stator.server.security.signature.CallerIdentity;
+import dev.stator.server.security.signature.SigV4Verifier;
+import dev.stator.server.security.sts.Sessions;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An ExplainAccess. It passes the router first, which only decides whether its caller may ask. Then
+ * the request to explain takes the same way, as a dry run of the principal that it names.
+ */
+final class ExplainingCall extends ApiCall {
+    /** Stands before a handler, and passes every other call on as it is. */
+    record Door(
+            ApiJson json, SigV4Verifier verifier, Supplier<Sessions> sessions, ApiHandler handler)
+            implements ApiHandler {
+        @Override
+        public void handle(ApiCall call) {
+            handler.handle(
+                    call.request() instanceof OperatorRequest(_, ExplainAccess asked)
+                            ? new ExplainingCall(call, asked, this)
+                            : call);
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return handler.roundTripNanos();
+        }
+
+        @Override
+        public Optional<ApiError> healthError() {
+            return handler.healthError();
+        }
+    }
+
+    private final ExplainAccess asked;
+    private final Door door;
+
+    private ExplainingCall(ApiCall call, ExplainAccess asked, Door door) {
+        super(call, call.request(), call.caller());
+        this.asked = asked;
+        this.door = door;
+    }
+
+    /** The caller may ask. The router must not be entered again from within this call. */
+    @Override
+    public void answer(ApiResponse allowed) {
+        eventLoop()
+                .execute(() -> {
+                    try {
+                        ExplainedCall call = new ExplainedCall(asked);
+                        Principal principal =
+                                call.principal(door.sessions.get(), door.verifier::principalsNamed);
+                        CallerIdentity signer =
+                                new CallerIdentity(
+                                        principal.accountId(),
+                                        asked.principal(),
+                                        caller().region(),
+                                        principal.isOperator(),
+                                        principal);
+                        door.handler.handle(
+                                new DryRun(
+                                        call.request(door.json, this::parseMemory),
+                                        signer,
+                                        principal,
+                                        call.connection(connection())));
+                    } catch (ApiException refused) {
+                        fail(refused.error());
+                    } catch (IllegalArgumentException wrong) {
+                        fail(ApiException.validation(String.valueOf(wrong.getMessage())).error());
+                    }
+                });
+    }
+
+    private void finish(AccessExplanation explanation) {
+        super.answer(new OperatorResponse<>(asked, explanation));
+    }
+
+    /** Collects the router's decisions. It counts for no table, and its denials are no refusals. */
+    private final class DryRun extends ApiCall {
+        private final Decisions decisions;
+        private final Caller.Connection source;
+
+        DryRun(
+                ApiRequest request,
+                CallerIdentity signer,
+                Principal principal,
+                Caller.Connection source) {
+            super(ExplainingCall.this, request, signer);
+            this.decisions = new Decisions(principal);
+            this.source = source;
+        }
+
+        @Override
+        public boolean isDryRun() {
+            return true;
+        }
+
+        @Override
+        public Caller.Connection connection() {
+            return source;
+        }
+
+        @Override
+        public void uses(String tableName, @Nullable TableDescriptor found) {}
+
+        @Override
+        public void decided(AccessRequest part, Decision decision, boolean isEnforced) {
+            decisions.add(part, decision, isEnforced);
+        }
+
+        @Override
+        public void answer(ApiResponse response) {
+            fail(Router.DRY_RUN_ENDED);
+        }
+
+        @Override
+        public void fail(ApiError error) {
+            decisions
+                    .explanationAfter(error)
+                    .ifPresentOrElse(
+                            ExplainingCall.this::finish, () -> ExplainingCall.this.fail(error));
+        }
+    }
+}

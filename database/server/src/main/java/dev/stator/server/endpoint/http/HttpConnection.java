@@ -1,0 +1,687 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.router.admission.RequestKind;
+import dev.stator.router.metering.RequestOutcome;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.routing.Overload;
+import dev.stator.server.endpoint.http.Response.Connection;
+import dev.stator.server.security.audit.AuditLog;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection. It puts requests together from their parts, hands complete ones on, and writes
+ * the responses in the order of the requests, whatever the order in which they become ready.
+ *
+ * <p>States: OPEN → LAST (the last request was taken, or something that is none; nothing more is
+ * looked at, and what waits is still answered) → LINGERING (our side is shut down; the client gets
+ * some time to read and to hang up, for closing at once might destroy what it has not read) → gone.
+ *
+ * <p>Owned by its event loop.
+ */
+final class HttpConnection extends ChannelInboundHandlerAdapter implements AccountTurns.Taker {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+
+    private static final byte[] CONTINUE = ResponseHead.ascii("HTTP/1.1 100 Continue\r\n\r\n");
+
+    /** The client has had the time to read the last answer of a connection that is idle so long. */
+    private static final long UNUSED_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private enum State {
+        OPEN,
+        LAST,
+        LINGERING
+    }
+
+    private final ServerContext server;
+    private final LoopContext loop;
+    private final SocketChannel channel;
+    private final Sender sender;
+    private final ClientAddress client;
+    private @Nullable String acceptedHost;
+    private final RequestAssembly assembly;
+    private final Queue<Exchange> pending = new ArrayDeque<>();
+
+    /** Parts that were read but not looked at, as what came with them filled the room. */
+    private final Queue<HttpObject> waiting = new ArrayDeque<>();
+
+    private State state = State.OPEN;
+    private boolean reading = true;
+
+    /** A part is being looked at, and the next one must wait for that. */
+    private boolean taking;
+
+    /**
+     * The request in the assembly, while it waits for its turn or is parsed apart. Further parts
+     * wait with it.
+     */
+    private @Nullable Exchange awaitingTurn;
+
+    /** Another thread reads the body in the assembly, so it must not be freed. */
+    private boolean isParsing;
+
+    /** The client waits to be told to send the body, and earlier requests are answered first. */
+    private boolean continueWanted;
+
+    private volatile boolean inputEnded;
+    private boolean flushScheduled;
+    private boolean gone;
+    private boolean hasAnswered;
+    private long idleSinceNanos = System.nanoTime();
+    private long headSinceNanos;
+
+    /** The client has sent a request before it had the last answer. */
+    private boolean isPipelining;
+
+    /** When the present request's head was read, or an earlier one that waited with it. */
+    private long headReadAtNanos;
+
+    /** A waiting request was given up, and so are those behind it. */
+    private boolean isAbandoned;
+
+    private long lingerSinceNanos;
+
+    /** Since when the client has not been taking what is written; has a meaning only while so. */
+    private long stuckSinceNanos;
+
+    HttpConnection(ServerContext server, LoopContext loop, SocketChannel channel) {
+        this.server = server;
+        this.loop = loop;
+        this.channel = channel;
+        client =
+                new ClientAddress(
+                        channel.remoteAddress(),
+                        server.tls().isPresent(),
+                        server.config().proxies());
+        sender =
+                new Sender(
+                        server.frontDoor()::accountOf,
+                        server.budget(),
+                        account -> server.openConnections().usedBy(this, account));
+        assembly =
+                new RequestAssembly(server.config().limits().bodyBytes(), sender, channel.alloc());
+    }
+
+    ClientAddress client() {
+        return client;
+    }
+
+    Sender sender() {
+        return sender;
+    }
+
+    AuditLog auditLog() {
+        return server.config().audit();
+    }
+
+    BrowserAccess browsers() {
+        return server.config().browsers();
+    }
+
+    /** Tests a name only when it differs from that of the connection's last request. */
+    boolean acceptsHost(@Nullable String host) {
+        if (host == null || host.equals(acceptedHost)) {
+            return true;
+        }
+        boolean isAccepted = browsers().hosts().test(host);
+        if (isAccepted) {
+            acceptedHost = host;
+        }
+        return isAccepted;
+    }
+
+    LoopContext loop() {
+        return loop;
+    }
+
+    /** Returns whether the client has closed its side of the connection. */
+    boolean hasInputEnded() {
+        return inputEnded;
+    }
+
+    /** Returns the ends of a request's body, until that request is begun or refused. */
+    BodyExcerpt excerptOf(HttpRequest request) {
+        return request.equals(assembly.head()) ? assembly.excerpt() : BodyExcerpt.NONE;
+    }
+
+    boolean isInLoop() {
+        return loop.eventLoop().inEventLoop();
+    }
+
+    /** Runs something in the event loop, later; not at all if the loop has ended. */
+    void toLoop(Runnable task) {
+        try {
+            loop.eventLoop().execute(task);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("An answer came after the server was closed");
+        }
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        loop.add(this);
+        ctx.fireChannelActive();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        gone = true;
+        noteHangUp();
+        loop.remove(this);
+        dropParts();
+        for (Exchange exchange : pending) {
+            exchange.discard();
+        }
+        pending.clear();
+        clearUnlessParsing();
+        ctx.fireChannelInactive();
+    }
+
+    // Requests.
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (state == State.OPEN && message instanceof HttpObject part) {
+            if (part instanceof HttpRequest && waiting.isEmpty()) {
+                headReadAtNanos = System.nanoTime();
+            }
+            waiting.add(part);
+            takeParts();
+            if (awaitingTurn != null) {
+                updateReading();
+            }
+        } else {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    /** Takes the parts that are there, one after the other, until they make it stop reading. */
+    private void takeParts() {
+        while (reading && !taking && awaitingTurn == null && !waiting.isEmpty()) {
+            HttpObject part = waiting.remove();
+            taking = true;
+            try {
+                if (state == State.OPEN) {
+                    onPart(part);
+                }
+            } finally {
+                taking = false;
+                ReferenceCountUtil.release(part);
+            }
+        }
+    }
+
+    private void dropParts() {
+        waiting.forEach(ReferenceCountUtil::release);
+        waiting.clear();
+    }
+
+    private void onPart(HttpObject part) {
+        if (part instanceof HttpRequest request) {
+            headSinceNanos = System.nanoTime();
+            isPipelining |= !pending.isEmpty() || flushScheduled;
+            assembly.begin(request)
+                    .ifPresentOrElse(this::refuse, () -> continueIfExpected(request));
+        }
+        if (part instanceof HttpContent content && state == State.OPEN) {
+            if (part.decoderResult().isFailure()) {
+                refuse(HttpResponseStatus.BAD_REQUEST);
+                return;
+            }
+            assembly.append(content.content(), loop.turns().hasBacklog()).ifPresent(this::refuse);
+            if (content instanceof LastHttpContent && state == State.OPEN) {
+                onComplete();
+            }
+        }
+    }
+
+    private void onComplete() {
+        HttpRequest request = assembly.head();
+        if (request == null) {
+            return;
+        }
+        continueWanted = false;
+        Exchange exchange = newExchange(request);
+        pending.add(exchange);
+        if (!exchange.keepAlive()) {
+            state = State.LAST;
+        }
+        ApiFrontDoor.noteOperation(exchange, request);
+        if (assembly.refusal() == null) {
+            if (!sender.isVerified() && exchange.operation() != null && loop.turns().hasBacklog()) {
+                server.frontDoor().identify(exchange, request, assembly.body());
+            }
+            RequestKind kind =
+                    RequestKind.of(
+                            exchange.operation(), assembly.body().length(), assembly::tableHash);
+            var turn = loop.turns().arrive(this, sender, kind, exchange.receivedAtNanos());
+            exchange.setTurn(turn);
+            if (!loop.turns().beginsAtOnce(turn)) {
+                awaitingTurn = exchange;
+                return;
+            }
+        }
+        begin(exchange, request);
+    }
+
+    @Override
+    public void loseTurn() {
+        isAbandoned = inputEnded;
+        assembly.drop(Overload.ROUTER);
+        takeTurn();
+    }
+
+    /** Begins the request that has waited, and goes on with the parts behind it. */
+    @Override
+    public void takeTurn() {
+        Exchange exchange = Objects.requireNonNull(awaitingTurn);
+        HttpRequest request = assembly.head();
+        try {
+            if (request == null || exchange.isOver()) {
+                exchange.leaveWindow();
+                assembly.clear();
+            } else {
+                begin(exchange, request);
+            }
+            if (!isParsing) {
+                goOn();
+            }
+        } catch (RuntimeException bug) {
+            fail(bug);
+        }
+    }
+
+    private void goOn() {
+        awaitingTurn = null;
+        updateReading();
+        takeParts();
+        if (inputEnded) {
+            endInput();
+        }
+    }
+
+    private void clearUnlessParsing() {
+        if (!isParsing) {
+            assembly.clear();
+        }
+    }
+
+    /**
+     * Has another thread parse the request that is being begun. The event loop takes the result.
+     */
+    void parseApart(Exchange exchange, Supplier<ApiRequest> parser, Consumer<ApiRequest> taker) {
+        isParsing = true;
+        awaitingTurn = exchange;
+        var _ =
+                CompletableFuture.supplyAsync(parser, server.largeBodies().parsers())
+                        .thenAcceptAsync(taker, loop::afterSockets)
+                        .whenCompleteAsync(
+                                (_, failure) -> endParsing(exchange, failure), this::toLoop);
+    }
+
+    private void endParsing(Exchange exchange, @Nullable Throwable failure) {
+        try {
+            isParsing = false;
+            isAbandoned |= exchange.isGivenUp();
+            if (failure != null) {
+                ApiFrontDoor.fail(exchange, Objects.requireNonNull(failure.getCause()));
+            }
+            assembly.clear();
+            goOn();
+        } catch (RuntimeException bug) {
+            fail(bug);
+        }
+    }
+
+    private void begin(Exchange exchange, HttpRequest request) {
+        try {
+
+            Overload refusal =
+                    isAbandoned || exchange.isGivenUp() ? Overload.ROUTER : assembly.refusal();
+            isAbandoned |= exchange.isGivenUp();
+            if (refusal == null) {
+                server.frontDoor().handle(exchange, request, assembly.body());
+            } else {
+                exchange.fail(refusal.error());
+            }
+        } finally {
+            clearUnlessParsing();
+        }
+        loop.turns().see(sender, exchange.receivedAtNanos());
+        updateReading();
+    }
+
+    private Exchange newExchange(HttpRequest request) {
+        long now = System.nanoTime();
+        long answerNanos = server.config().timeouts().answer().toNanos();
+        return new Exchange(
+                this,
+                request,
+                new Exchange.Times(
+                        hasAnswered && !isPipelining
+                                ? OptionalLong.of(idleSinceNanos)
+                                : OptionalLong.empty(),
+                        headReadAtNanos,
+                        now,
+                        now + answerNanos));
+    }
+
+    /** Answers with a bare status, and takes no more: where the next request begins is unknown. */
+    private void refuse(HttpResponseStatus status) {
+        HttpRequest request = assembly.head();
+        state = State.LAST;
+        if (request == null) {
+            finishIfDone();
+            return;
+        }
+        Exchange exchange = newExchange(request);
+        exchange.closeAfter();
+        pending.add(exchange);
+        assembly.clear();
+        exchange.respond(HttpResponses.bare(status, exchange));
+    }
+
+    private void continueIfExpected(HttpRequest request) {
+        if (HttpUtil.is100ContinueExpected(request)) {
+            continueWanted = true;
+            sendContinueIfWanted();
+        }
+    }
+
+    private void sendContinueIfWanted() {
+        if (continueWanted && pending.isEmpty()) {
+            continueWanted = false;
+            var _ = channel.write(Unpooled.wrappedBuffer(CONTINUE));
+            scheduleFlush();
+        }
+    }
+
+    /** Does not read while there is enough to do, or while the client does not read either. */
+    private void updateReading() {
+        boolean room =
+                pending.size() < server.config().limits().pipelined() && channel.isWritable();
+        boolean isBackedUp = awaitingTurn != null && !waiting.isEmpty();
+        boolean read = state != State.OPEN || (room && !isBackedUp);
+        if (!gone && reading != read) {
+            reading = read;
+            takeParts();
+            // Parts that had to wait may have filled the room again.
+            channel.config().setAutoRead(reading);
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        stuckSinceNanos = System.nanoTime();
+        updateReading();
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    // Responses.
+
+    /** In the event loop, by whoever has claimed the exchange. */
+    void respond(Exchange exchange, ApiResponse answer) {
+        Response response;
+        try {
+            response = server.responses().success(exchange, answer, channel.alloc());
+        } catch (RuntimeException bug) {
+            LOG.error("The answer to request {} cannot be written", exchange.requestId(), bug);
+            respond(exchange, HttpResponses.INTERNAL_ERROR);
+            return;
+        }
+        exchange.count(RequestOutcome.SUCCESS);
+        respond(exchange, response);
+    }
+
+    /** By any thread. The exchange is claimed only once its answer is written. */
+    void writeApart(Exchange exchange, ApiResponse answer) {
+        server.largeBodies().write(() -> writeLarge(exchange, answer));
+    }
+
+    private void writeLarge(Exchange exchange, ApiResponse answer) {
+        if (exchange.isOver() || exchange.isGivenUp()) {
+            exchange.fail(Overload.ROUTER.error());
+            return;
+        }
+        if (!exchange.reservation().tryTake(0)) {
+            // Answers take their memory in any case, and the earlier ones have overdrawn it.
+            exchange.fail(Overload.MEMORY.error());
+            return;
+        }
+        try {
+            Response written = server.responses().success(exchange, answer, channel.alloc());
+            toLoop(() -> exchange.answered(answer, written));
+        } catch (RuntimeException bug) {
+            LOG.error("The answer to request {} cannot be written", exchange.requestId(), bug);
+            exchange.fail(HttpResponses.INTERNAL_ERROR);
+        }
+    }
+
+    /** In the event loop, by whoever has claimed the exchange. */
+    void respond(Exchange exchange, ApiError error) {
+        exchange.count(error);
+        respond(exchange, server.responses().error(exchange, error, channel.alloc()));
+    }
+
+    /** In the event loop, by whoever has claimed the exchange. */
+    void respond(Exchange exchange, Response response) {
+        exchange.leaveWindow();
+        if (gone) {
+            response.discard();
+            return;
+        }
+        exchange.memory().take(response.bodyBytes());
+        exchange.setResponse(response);
+        writeReady();
+    }
+
+    private void writeReady() {
+        Exchange first = pending.peek();
+        Response response = first == null ? null : first.response();
+        while (first != null && response != null) {
+            pending.remove();
+            write(first, response);
+            first = pending.peek();
+            response = first == null ? null : first.response();
+        }
+        if (pending.isEmpty()) {
+            idleSinceNanos = System.nanoTime();
+            sendContinueIfWanted();
+            finishIfDone();
+        }
+        updateReading();
+    }
+
+    private void write(Exchange exchange, Response response) {
+        hasAnswered = true;
+        boolean last = !exchange.keepAlive() || (state == State.LAST && pending.isEmpty());
+        Connection connection = exchange.isHttp10() ? Connection.KEEP_ALIVE : Connection.OPEN;
+        ByteBuf bytes =
+                response.encode(loop.head(), loop.date(), last ? Connection.CLOSE : connection);
+        int bodyBytes = response.bodyBytes();
+        BufferBudget.Part budget = exchange.memory();
+        var _ =
+                channel.write(bytes)
+                        .addListener(written -> {
+                            budget.giveBack(bodyBytes);
+                            if (!written.isSuccess()) {
+                                close();
+                            }
+                        });
+        scheduleFlush();
+    }
+
+    private void scheduleFlush() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.wrote(this);
+        }
+    }
+
+    /** Sends what was written; see {@link LoopContext#wrote}. */
+    void flush() {
+        flushScheduled = false;
+        channel.flush();
+    }
+
+    // The end.
+
+    /** Makes room for another connection. One that is not in use is closed without lingering. */
+    void evict() {
+        if (pending.isEmpty()
+                && (!hasAnswered || System.nanoTime() - idleSinceNanos >= UNUSED_NANOS)) {
+            close();
+        } else {
+            closeWhenDone();
+        }
+    }
+
+    /** Lets the requests in work be answered, and takes no more. */
+    void closeWhenDone() {
+        if (state == State.OPEN) {
+            state = State.LAST;
+            if (awaitingTurn == null) {
+                assembly.clear();
+            }
+            finishIfDone();
+            updateReading();
+        }
+    }
+
+    private void finishIfDone() {
+        if (state == State.LAST && pending.isEmpty()) {
+            state = State.LINGERING;
+            lingerSinceNanos = System.nanoTime();
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutDownOutput());
+        }
+    }
+
+    private void shutDownOutput() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (inputEnded) {
+            close();
+        } else if (tls == null) {
+            var _ = channel.shutdownOutput();
+        } else {
+            // Says that nothing was cut off, before the connection itself is shut down.
+            tls.closeOutbound().addListener(said -> channel.shutdownOutput());
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent
+                || event.equals(SslCloseCompletionEvent.SUCCESS)) {
+            noteHangUp();
+            if (state == State.LINGERING) {
+                close();
+            }
+            endInput();
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    private void noteHangUp() {
+        if (!inputEnded) {
+            inputEnded = true;
+            long now = System.nanoTime();
+            List.copyOf(pending).forEach(exchange -> exchange.clientHungUp(now));
+        }
+    }
+
+    /** Requests that were read behind one that waits for its turn are still answered. */
+    private void endInput() {
+        if (awaitingTurn == null) {
+            closeWhenDone();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        fail(cause);
+    }
+
+    private void fail(Throwable cause) {
+        boolean notTls =
+                cause instanceof DecoderException && cause.getCause() instanceof SSLException;
+        if (cause instanceof IOException || notTls) {
+            LOG.debug("Connection lost", cause);
+        } else {
+            LOG.error("Connection closed by an error", cause);
+        }
+        close();
+    }
+
+    void close() {
+        var _ = channel.close();
+    }
+
+    /** Ends what has taken too long. */
+    void checkTimeouts(long nowNanos) {
+        HttpServerConfig.Timeouts timeouts = server.config().timeouts();
+        if (state == State.LINGERING) {
+            if (isOver(lingerSinceNanos, timeouts.linger(), nowNanos)) {
+                close();
+            }
+            return;
+        }
+        if (!channel.isWritable() && isOver(stuckSinceNanos, timeouts.write(), nowNanos)) {
+            close();
+            return;
+        }
+        failOverdue(nowNanos);
+        if (assembly.head() != null) {
+            if (awaitingTurn == null && isOver(headSinceNanos, timeouts.body(), nowNanos)) {
+                refuse(HttpResponseStatus.REQUEST_TIMEOUT);
+            }
+        } else if (pending.isEmpty() && isOver(idleSinceNanos, timeouts.idle(), nowNanos)) {
+            closeWhenDone();
+        }
+    }
+
+    /** Those that wait longest come first. */
+    private void failOverdue(long nowNanos) {
+        Exchange first = pending.peek();
+        while (first != null && first != awaitingTurn && nowNanos - first.deadlineNanos() >= 0) {
+            first.fail(HttpResponses.INTERNAL_ERROR);
+            Exchange next = pending.peek();
+            // An answer may be on its way from another thread.
+            first = next == first ? null : next;
+        }
+    }
+
+    private static boolean isOver(long sinceNanos, Duration timeout, long nowNanos) {
+        return nowNanos - sinceNanos >= timeout.toNanos();
+    }
+}

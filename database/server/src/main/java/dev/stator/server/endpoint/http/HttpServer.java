@@ -1,0 +1,283 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.router.admission.WaitingRequests;
+import dev.stator.server.endpoint.json.ApiJson;
+import dev.stator.server.monitoring.availability.Measures;
+import dev.stator.server.monitoring.metrics.RequestMeter;
+import dev.stator.server.network.transport.SocketThreads;
+import dev.stator.server.network.transport.SocketTransport;
+import dev.stator.server.security.audit.AuditLog;
+import dev.stator.server.security.signature.SigV4Verifier;
+import dev.stator.server.security.tls.TlsIdentity;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.EventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the API over HTTP/1.1, plain or within TLS. */
+public final class HttpServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+    private static final int BACKLOG = 1024;
+    private static final int CHUNK_BYTES_MAX = 64 * 1024;
+    private static final long THREADS_END_SECONDS = 5;
+
+    private final ServerContext context;
+    private final Optional<MultiThreadIoEventLoopGroup> ownThreads;
+    private final IdentityHashMap<EventLoop, LoopContext> loops;
+    private final Listeners listeners;
+
+    private HttpServer(
+            ServerContext context,
+            Optional<MultiThreadIoEventLoopGroup> ownThreads,
+            IdentityHashMap<EventLoop, LoopContext> loops,
+            Listeners listeners) {
+        this.context = context;
+        this.ownThreads = ownThreads;
+        this.loops = loops;
+        this.listeners = listeners;
+    }
+
+    /**
+     * Starts to listen.
+     *
+     * @throws IOException if the address cannot be listened on
+     */
+    public static HttpServer start(
+            HttpServerConfig config, SigV4Verifier verifier, ApiHandler handler)
+            throws IOException {
+        return start(config, Optional.empty(), verifier, handler);
+    }
+
+    /**
+     * Starts to listen.
+     *
+     * @param tls what to prove itself with; empty for plain HTTP
+     * @throws IOException if the address cannot be listened on
+     */
+    public static HttpServer start(
+            HttpServerConfig config,
+            Optional<TlsIdentity> tls,
+            SigV4Verifier verifier,
+            ApiHandler handler)
+            throws IOException {
+        return start(config, tls, verifier, handler, Optional.empty());
+    }
+
+    /**
+     * The same on threads that have other work besides, if any are given. These go on when the
+     * server is closed, and connections that are left end with them.
+     */
+    public static HttpServer start(
+            HttpServerConfig config,
+            Optional<TlsIdentity> tls,
+            SigV4Verifier verifier,
+            ApiHandler handler,
+            Optional<MultiThreadIoEventLoopGroup> sharedThreads)
+            throws IOException {
+        ApiJson json = new ApiJson();
+        HttpResponses responses = new HttpResponses(json, config.region());
+        ServerContext context =
+                new ServerContext(
+                        config,
+                        tls,
+                        new ApiFrontDoor(
+                                json,
+                                verifier,
+                                responses,
+                                new ExplainingCall.Door(json, verifier, config.sessions(), handler),
+                                config),
+                        responses,
+                        new LargeBodies(),
+                        new BufferBudget(config.limits().bufferedBytes()),
+                        new OpenConnections(config.limits().connections()));
+        MultiThreadIoEventLoopGroup group =
+                sharedThreads.orElseGet(() -> SocketThreads.start("http", config.eventLoops()));
+        Optional<MultiThreadIoEventLoopGroup> own =
+                sharedThreads.isEmpty() ? Optional.of(group) : Optional.empty();
+        IdentityHashMap<EventLoop, LoopContext> loops = new IdentityHashMap<>();
+        for (EventExecutor executor : group) {
+            EventLoop eventLoop = (EventLoop) executor;
+            LoopContext loop =
+                    new LoopContext(loops.size(), eventLoop, BACKLOG, handler.roundTripNanos());
+            loop.startTicking(config.timeouts().tickMillis());
+            loops.put(eventLoop, loop);
+        }
+        try {
+            return new HttpServer(context, own, loops, listen(context, group, loops));
+        } catch (IOException failed) {
+            own.ifPresent(HttpServer::end);
+            throw failed;
+        }
+    }
+
+    private static Listeners listen(
+            ServerContext context,
+            MultiThreadIoEventLoopGroup group,
+            IdentityHashMap<EventLoop, LoopContext> loops)
+            throws IOException {
+        HttpServerConfig config = context.config();
+        ServerBootstrap bootstrap =
+                new ServerBootstrap()
+                        .group(group)
+                        .channel(SocketTransport.of(group).serverChannel())
+                        .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.SO_KEEPALIVE, true)
+                        .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                        .childHandler(
+                                new ChannelInitializer<SocketChannel>() {
+                                    @Override
+                                    protected void initChannel(SocketChannel channel) {
+                                        open(context, loops, channel);
+                                    }
+                                });
+        return Listeners.open(bootstrap, config.host(), config.port());
+    }
+
+    private static void open(
+            ServerContext context,
+            IdentityHashMap<EventLoop, LoopContext> loops,
+            SocketChannel channel) {
+        OpenConnections count = context.openConnections();
+        LoopContext loop = loops.get(channel.eventLoop());
+        HttpConnection connection =
+                loop == null ? null : new HttpConnection(context, loop, channel);
+        if (connection == null || !count.tryOpen(connection)) {
+            LOG.debug("A connection was not taken: there are {}", count);
+            var _ = channel.close();
+            return;
+        }
+        var _ = channel.closeFuture().addListener(closed -> count.close(connection));
+        HttpServerConfig.Limits limits = context.config().limits();
+        HttpDecoderConfig decoding =
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(limits.requestLineBytes())
+                        .setMaxHeaderSize(limits.headerBytes())
+                        .setMaxChunkSize(CHUNK_BYTES_MAX);
+        context.tls()
+                .ifPresent(identity -> channel.pipeline().addLast(tls(context, identity, channel)));
+        channel.pipeline().addLast(new HttpRequestDecoder(decoding)).addLast(connection);
+    }
+
+    /** A client that does not even come to an agreement is given as long as for a body. */
+    private static SslHandler tls(
+            ServerContext context, TlsIdentity identity, SocketChannel channel) {
+        SslHandler handler = identity.context().newHandler(channel.alloc());
+        handler.setHandshakeTimeoutMillis(context.config().timeouts().body().toMillis());
+        return handler;
+    }
+
+    /** The address that is listened on; for localhost its IPv4 address. */
+    public InetSocketAddress address() {
+        return listeners.address();
+    }
+
+    public AuditLog audit() {
+        return context.config().audit();
+    }
+
+    /** What each event loop has answered. */
+    public List<RequestMeter> meters() {
+        return loops.values().stream().map(LoopContext::meter).toList();
+    }
+
+    /**
+     * Returns the queues of the event loops that answer within a second. Called by none of them.
+     */
+    public List<WaitingRequests.Status> queues() {
+        var asked =
+                loops.values().stream()
+                        .map(loop ->
+                                CompletableFuture.supplyAsync(
+                                                loop.turns()::status, loop.eventLoop())
+                                        .completeOnTimeout(List.of(), 1, TimeUnit.SECONDS))
+                        .toList();
+        return asked.stream().flatMap(answer -> answer.join().stream()).toList();
+    }
+
+    public long bufferedBytesMax() {
+        return context.budget().maxBytes();
+    }
+
+    /** Has each event loop pass its requests and its freezes to the measures. */
+    public void countInto(Measures measures) {
+        countInto(0, measures);
+    }
+
+    /** The same for the requests of {@linkplain ApiCall#countsForRegion one region} of several. */
+    public void countInto(int region, Measures measures) {
+        loops.values().forEach(loop -> loop.countInto(region, measures));
+    }
+
+    /** How many connections are open. */
+    public int openConnections() {
+        return context.openConnections().open();
+    }
+
+    /** Bytes of bodies that are held in memory. */
+    public long bufferedBytes() {
+        return context.budget().usedBytes();
+    }
+
+    /** The threads of the server. */
+    public List<EventLoop> eventLoops() {
+        return List.copyOf(loops.keySet());
+    }
+
+    /**
+     * Takes no more connections and requests, and waits for the answers to those in work as long as
+     * the configuration says. The event loops go on. Called by none of them.
+     */
+    public void finish() {
+        if (!listeners.areOpen()) {
+            return;
+        }
+        listeners.close();
+        for (LoopContext loop : loops.values()) {
+            loop.eventLoop().execute(() -> loop.forEach(HttpConnection::closeWhenDone));
+            loop.turns().finish();
+        }
+        try {
+            long waitNanos = context.config().timeouts().close().toNanos();
+            if (!context.openConnections().awaitNone(waitNanos)) {
+                LOG.warn("Closing with {} still open", context.openConnections());
+            }
+            for (LoopContext loop : loops.values()) {
+                loop.finishCounting();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Finishes, and ends its own threads with the connections that are left. */
+    @Override
+    public void close() {
+        finish();
+        ownThreads.ifPresent(HttpServer::end);
+    }
+
+    private static void end(MultiThreadIoEventLoopGroup threads) {
+        threads.shutdownGracefully(0, THREADS_END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    LargeBodies largeBodies() {
+        return context.largeBodies();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.api.shapes.SearchVectorsResponse;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that parse large requests and write large results of searches beside the event loops,
+ * which vectors as text would hold for many milliseconds. What waits for them keeps its memory and
+ * its place in the router's window, and these bound the queues.
+ */
+final class LargeBodies {
+    private static final int LARGE_REQUEST_BYTES = 64 << 10;
+    private static final int LARGE_ANSWER_BYTES = 24 << 10;
+
+    private final Executor parsers = threads("requests-");
+    private final Executor writers = threads("answers-");
+
+    private static Executor threads(String name) {
+        int count = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2);
+        ThreadPoolExecutor threads =
+                new ThreadPoolExecutor(
+                        count,
+                        count,
+                        1,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().daemon().name(name, 0).factory());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    /** A write of one item is too short to pay for two more changes of thread. */
+    static boolean isLarge(Operation operation, int bodyBytes) {
+        return bodyBytes >= LARGE_REQUEST_BYTES
+                && (operation == Operation.SEARCH_VECTORS
+                        || operation == Operation.BATCH_WRITE_ITEM
+                        || operation == Operation.TRANSACT_WRITE_ITEMS);
+    }
+
+    static boolean isLarge(ApiResponse answer) {
+        return answer instanceof SearchVectorsResponse search
+                && search.sizeBytes() >= LARGE_ANSWER_BYTES;
+    }
+
+    Executor parsers() {
+        return parsers;
+    }
+
+    void write(Runnable writing) {
+        writers.execute(writing);
+    }
+}

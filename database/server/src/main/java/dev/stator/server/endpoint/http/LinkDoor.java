@@ -1,0 +1,168 @@
+package dev.stator.server.endpoint.http;
+
+import static dev.stator.server.endpoint.http.ResponseHead.ascii;
+
+import dev.stator.model.AttributeValue;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.items.VersionedItem;
+import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.messages.LinkCodec;
+import dev.stator.router.routing.Overload;
+import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import dev.stator.server.security.signature.CallerIdentity;
+import dev.stator.server.security.signature.PeerKey;
+import dev.stator.server.security.signature.SignedMessage;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Verifies the calls of other regions. It knows only the peers' keys, and no other door knows
+ * those. Each peer takes its turns and its memory as an account of its own, so its flood holds up
+ * neither clients nor other peers.
+ */
+final class LinkDoor {
+    /** The accounts of peers lie above those of clients, jobs and probes. */
+    private static final long FIRST_ACCOUNT = 2 * Waiter.JOBS;
+
+    /** About what a call takes once it is decoded: a multiple of its bytes, and each value. */
+    private static final long DECODED_FACTOR = 4;
+
+    private static final long VALUE_BYTES = 96;
+
+    private static final byte[] TIME = ascii(PeerKey.TIME_HEADER + ": ");
+    private static final byte[] SIGNATURE = ascii(PeerKey.SIGNATURE_HEADER + ": ");
+    private static final ApiError NO_PEER =
+            new ApiError.AccessDenied(
+                    "The key 'peers' of this server does not name the caller's region, or its key 'region' is another");
+
+    private final Map<String, Peer> peers = new HashMap<>();
+
+    private record Peer(PeerAccess access, String account) {}
+
+    /**
+     * A call whose signature is right. It writes the answer.
+     *
+     * @param key the one that has verified the call; the caller knows no other
+     * @param account the one whose turns and memory the peer takes
+     * @param isCurrent false if it must get an empty answer, which only tells the clock
+     */
+    record Reply(
+            PeerAccess peer, PeerKey key, String account, String authorization, boolean isCurrent) {
+        Response of(RequestId id, byte[] body) {
+            String time = Long.toString(System.currentTimeMillis());
+            return new Response(HttpResponseStatus.OK, id, Unpooled.wrappedBuffer(body))
+                    .with(TIME, ascii(time))
+                    .with(SIGNATURE, ascii(key.signAnswer(authorization, time, body)));
+        }
+
+        /** Returns who makes the call, or throws if its account is not the peer's. */
+        CallerIdentity callerOf(PeerCall<?> call) {
+            if (!peer.allows().test(call.target().accountId())) {
+                throw new ApiException(
+                        new ApiError.AccessDenied(
+                                "The region %s does not share this account's tables with %s"
+                                        .formatted(key.toRegion(), key.fromRegion())));
+            }
+            return new CallerIdentity(call.target().accountId(), key.id(), key.toRegion(), false);
+        }
+    }
+
+    LinkDoor(List<PeerAccess> accesses) {
+        for (PeerAccess access : accesses) {
+            String account = Long.toString(FIRST_ACCOUNT + peers.size());
+            peers.put(access.keys().getFirst().id(), new Peer(access, account));
+        }
+    }
+
+    /** Returns the account whose share a key takes, without proof that a request is of it. */
+    Optional<String> accountOf(String accessKeyId) {
+        return Optional.ofNullable(peers.get(accessKeyId)).map(Peer::account);
+    }
+
+    /** Throws an ApiException unless a peer has signed the request. */
+    Reply verify(HttpRequest request, Body body) {
+        SignedMessage message =
+                new SignedMessage(
+                        "POST",
+                        PeerKey.PATH,
+                        request.headers(),
+                        body.bytes(),
+                        body.offset(),
+                        body.length());
+        Peer peer = peers.get(PeerKey.idIn(message));
+        if (peer == null) {
+            throw new ApiException(NO_PEER);
+        }
+        Iterator<PeerKey> keys = peer.access.keys().iterator();
+        while (true) {
+            PeerKey key = keys.next();
+            try {
+                Duration age = Duration.between(key.verify(message), Instant.now());
+                return new Reply(
+                        peer.access,
+                        key,
+                        peer.account,
+                        request.headers().get(HttpHeaderNames.AUTHORIZATION, ""),
+                        age.abs().compareTo(PeerKey.VALIDITY) <= 0);
+            } catch (ApiException refused) {
+                if (!keys.hasNext()) {
+                    throw refused;
+                }
+            }
+        }
+    }
+
+    /** No call takes the entire budget, so that any valid one can be served. */
+    static PeerCall<?> decode(Body body, Reservation memory, long budgetBytes)
+            throws LinkCodec.UnreadableCall {
+        take(memory, Math.min(DECODED_FACTOR * body.length(), budgetBytes / 4));
+        PeerCall<?> call =
+                LinkCodec.decodeCall(
+                        Arrays.copyOfRange(
+                                body.bytes(), body.offset(), body.offset() + body.length()));
+        if (call instanceof PeerCall.ApplyWrites writes) {
+            long values = writes.items().stream().mapToLong(LinkDoor::valuesOf).sum();
+            take(memory, Math.min(VALUE_BYTES * values, budgetBytes / 2));
+        }
+        return call;
+    }
+
+    private static long valuesOf(VersionedItem write) {
+        return 1 + write.item().map(item -> count(item.attributes().values())).orElse(0L);
+    }
+
+    private static long count(Collection<AttributeValue> values) {
+        long count = values.size();
+        for (AttributeValue value : values) {
+            count +=
+                    switch (value) {
+                        case AttributeValue.L(var elements) -> count(elements);
+                        case AttributeValue.M(var entries) -> count(entries.values());
+                        case AttributeValue.StringSet(var members) -> members.size();
+                        case AttributeValue.NumberSet(var members) -> members.size();
+                        case AttributeValue.BinarySet(var members) -> members.size();
+                        default -> 0;
+                    };
+        }
+        return count;
+    }
+
+    private static void take(Reservation memory, long bytes) {
+        if (!memory.tryTake(bytes)) {
+            throw new ApiException(Overload.MEMORY.error());
+        }
+    }
+}

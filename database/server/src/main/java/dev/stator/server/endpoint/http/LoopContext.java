@@ -1,0 +1,168 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.server.monitoring.availability.ApplicationReports;
+import dev.stator.server.monitoring.availability.LoopCounts;
+import dev.stator.server.monitoring.availability.Measures;
+import dev.stator.server.monitoring.metrics.RequestMeter;
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * What the connections of one event loop share. Everything but the two identities is the loop's
+ * own.
+ */
+final class LoopContext {
+    private final int index;
+    private final EventLoop eventLoop;
+    private final AccountTurns turns;
+    private final LoopPauses pauses;
+    private final HttpDate date = new HttpDate();
+    private final ResponseHead head = new ResponseHead();
+    private final RequestMeter meter = new RequestMeter();
+    private final LoopCounts counts = new LoopCounts();
+    private final Queue<HttpConnection> unflushed = new ArrayDeque<>();
+    private final Runnable flush = this::flush;
+    private boolean flushScheduled;
+    private final List<Runnable> lastTicks = new CopyOnWriteArrayList<>();
+    private final Map<Integer, ApplicationReports> reports = new ConcurrentHashMap<>();
+    private final Map<Integer, LoopCounts> ofFurtherRegions = new HashMap<>();
+    private final Set<HttpConnection> connections = new LinkedHashSet<>();
+
+    LoopContext(int index, EventLoop eventLoop, int backlog, long roundTripNanos) {
+        this.pauses = new LoopPauses(backlog, System.nanoTime());
+        this.index = index;
+        this.eventLoop = eventLoop;
+        this.turns = new AccountTurns(eventLoop, roundTripNanos);
+    }
+
+    int index() {
+        return index;
+    }
+
+    EventLoop eventLoop() {
+        return eventLoop;
+    }
+
+    /** Runs a task once the loop has read its sockets. Any thread may call it. */
+    void afterSockets(Runnable task) {
+        var _ = eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
+
+    AccountTurns turns() {
+        return turns;
+    }
+
+    LoopPauses pauses() {
+        return pauses;
+    }
+
+    HttpDate date() {
+        return date;
+    }
+
+    /** Counts what is answered. */
+    RequestMeter meter() {
+        return meter;
+    }
+
+    LoopCounts counts(int region) {
+        return region == 0
+                ? counts
+                : ofFurtherRegions.computeIfAbsent(region, _ -> new LoopCounts());
+    }
+
+    /** Hands the counts over at each tick, from now on. Any thread may call it. */
+    void countInto(int region, Measures measures) {
+        reports.put(region, new ApplicationReports(measures));
+        Runnable tick = () -> counts(region).tick(measures, System.currentTimeMillis());
+        lastTicks.add(tick);
+        var _ =
+                eventLoop.scheduleWithFixedDelay(
+                        tick, 0, LoopCounts.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Takes what an application reports. Before counting has begun, nobody would see it. */
+    void report(int region, String account, String header) {
+        ApplicationReports taker = reports.get(region);
+        if (taker != null) {
+            taker.take(account, header);
+        }
+    }
+
+    /** Hands the last counts over, and waits a little for that. Called by no event loop. */
+    void finishCounting() throws InterruptedException {
+        var _ =
+                eventLoop
+                        .submit(() -> lastTicks.forEach(Runnable::run))
+                        .await(LoopCounts.TICK_MILLIS);
+    }
+
+    /** Where the heads of responses are written. */
+    ResponseHead head() {
+        return head;
+    }
+
+    /**
+     * The connection has written. It is told to flush at the end of this turn of the event loop,
+     * once for all that it has written by then.
+     */
+    void wrote(HttpConnection connection) {
+        unflushed.add(connection);
+        if (!flushScheduled) {
+            flushScheduled = true;
+            eventLoop.execute(flush);
+        }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        for (int left = unflushed.size(); left > 0; left--) {
+            unflushed.remove().flush();
+        }
+    }
+
+    void add(HttpConnection connection) {
+        connections.add(connection);
+        pauses.onConnection();
+    }
+
+    void remove(HttpConnection connection) {
+        connections.remove(connection);
+    }
+
+    /** Looks at the timeouts of all connections, from now on until the loop ends. */
+    void startTicking(long tickMillis) {
+        eventLoop.execute(this::watchForPauses);
+        var _ =
+                eventLoop.scheduleAtFixedRate(
+                        () -> forEach(connection -> connection.checkTimeouts(System.nanoTime())),
+                        tickMillis,
+                        tickMillis,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private void watchForPauses() {
+        var _ =
+                eventLoop.schedule(
+                        this::watchForPauses,
+                        pauses.onTick(System.nanoTime()),
+                        TimeUnit.NANOSECONDS);
+    }
+
+    /** Does something to every connection, which may end it. */
+    void forEach(Consumer<HttpConnection> action) {
+        List<HttpConnection> all = new ArrayList<>(connections);
+        all.forEach(action);
+    }
+}

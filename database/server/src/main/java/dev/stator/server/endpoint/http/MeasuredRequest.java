@@ -1,0 +1,199 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.StatementText;
+import dev.stator.api.shapes.TransactGetItem;
+import dev.stator.api.shapes.TransactWriteItem;
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.model.table.CanaryAccount;
+import dev.stator.protocol.availability.Subject;
+import dev.stator.protocol.items.Waiter;
+import dev.stator.router.metering.RequestOutcome;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.items.BatchGetItemRequest;
+import dev.stator.router.operations.items.BatchWriteItemRequest;
+import dev.stator.router.operations.items.DeleteItemRequest;
+import dev.stator.router.operations.items.GetItemRequest;
+import dev.stator.router.operations.items.PutItemRequest;
+import dev.stator.router.operations.items.UpdateItemRequest;
+import dev.stator.router.operations.queries.QueryRequest;
+import dev.stator.router.operations.queries.ScanRequest;
+import dev.stator.router.operations.queries.SearchVectorsRequest;
+import dev.stator.router.operations.statements.BatchExecuteStatementRequest;
+import dev.stator.router.operations.statements.ExecuteStatementRequest;
+import dev.stator.router.operations.statements.ExecuteTransactionRequest;
+import dev.stator.router.operations.transactions.TransactGetItemsRequest;
+import dev.stator.router.operations.transactions.TransactWriteItemsRequest;
+import dev.stator.server.monitoring.availability.LoopCounts;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How one request counts for availability. It is the base of {@link Exchange}, so that measuring
+ * allocates nothing. The event loop owns it.
+ */
+abstract class MeasuredRequest {
+    /** A client that hangs up after waiting this long has given up on the service. */
+    private static final long GIVEN_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final String SELECT = "SELECT";
+    private static final String TABLE_IN_ARN = ":table/";
+
+    /** Null until the request is authenticated and parsed, and again once it is counted. */
+    private @Nullable ApiRequest request;
+
+    private String account = "";
+    private @Nullable String table;
+
+    /** The further tables of a batch or a transaction. */
+    private @Nullable Set<String> moreTables;
+
+    private final long claimedAccount;
+
+    /**
+     * @param claimedAccount what the request's head tells, before it is authenticated
+     */
+    MeasuredRequest(long claimedAccount) {
+        this.claimedAccount = claimedAccount;
+    }
+
+    abstract LoopCounts counts();
+
+    abstract BodyExcerpt excerpt();
+
+    final void isFrom(String accountId, ApiRequest read) {
+        account = accountId;
+        request = read;
+    }
+
+    /**
+     * Returns the account of the signature; empty until the request is authenticated and parsed.
+     */
+    final String account() {
+        return account;
+    }
+
+    final boolean isOfCanary() {
+        return account.equals(CanaryAccount.ID);
+    }
+
+    /** Whether the request, which is parsed, may change anything. */
+    final boolean writes(Operation operation) {
+        return !operation.isReadOnly() && !selects(request);
+    }
+
+    /** The router has looked this table up for the request. */
+    final void uses(String tableName) {
+        if (table == null) {
+            table = tableName;
+        } else if (!table.equals(tableName)) {
+            if (moreTables == null) {
+                moreTables = new LinkedHashSet<>();
+            }
+            moreTables.add(tableName);
+        }
+    }
+
+    /** Returns whether a client that has hung up after this time has seen a failure. */
+    static boolean wasGivenUp(long nanos) {
+        return nanos >= GIVEN_UP_NANOS;
+    }
+
+    /**
+     * A request that could not be authenticated or parsed counts only if the server is at fault.
+     *
+     * @param isOfAccount whether the failure counts for the alarm of its account alone
+     */
+    final void measure(
+            Operation operation, RequestOutcome outcome, long nanos, boolean isOfAccount) {
+        ApiRequest read = request;
+        request = null;
+        if ((read == null && outcome != RequestOutcome.FAILED)
+                || operation.isForOperators()
+                || (account.isEmpty() && claimedAccount == Waiter.PROBES)
+                || isOfCanary()) {
+            return;
+        }
+        boolean reads = operation.isReadOnly() || selects(read);
+        if (account.isEmpty() && claimedAccount != Sender.UNKNOWN) {
+            account = String.format(Locale.ROOT, "%012d", claimedAccount);
+        }
+        boolean isOfTables = operation.metering().consumesCapacity() && !account.isEmpty();
+        if (isOfTables && table == null && outcome == RequestOutcome.FAILED) {
+            // It was refused before any look-up.
+            Collection<String> named = tablesIn(read);
+            if (!named.isEmpty()) {
+                named.forEach(given -> uses(nameIn(given)));
+            } else {
+                BodyExcerpt excerpt = excerpt();
+                excerpt.tables().forEach(this::uses);
+                reads |= excerpt.selects();
+            }
+        }
+        Access access = reads ? Access.READ : Access.WRITE;
+        LoopCounts counts = isOfAccount ? counts().ofAccounts() : counts();
+        counts.countForService(access, outcome, nanos);
+        if (isOfAccount) {
+            counts.countForTable(account, Subject.WHOLE_ACCOUNT, access, outcome, nanos);
+        }
+        if (isOfTables && table != null) {
+            counts.countForTable(account, table, access, outcome, nanos);
+        }
+        if (isOfTables && moreTables != null) {
+            moreTables.forEach(each -> counts.countForTable(account, each, access, outcome, nanos));
+        }
+    }
+
+    /** Returns no tables where they are known only from the text of the body. */
+    private static Collection<String> tablesIn(@Nullable ApiRequest read) {
+        return switch (read) {
+            case GetItemRequest get -> List.of(get.tableName());
+            case PutItemRequest put -> List.of(put.tableName());
+            case UpdateItemRequest update -> List.of(update.tableName());
+            case DeleteItemRequest delete -> List.of(delete.tableName());
+            case QueryRequest query -> List.of(query.tableName());
+            case ScanRequest scan -> List.of(scan.tableName());
+            case SearchVectorsRequest search -> List.of(search.tableName());
+            case BatchGetItemRequest batch -> batch.requestItems().keySet();
+            case BatchWriteItemRequest batch -> batch.requestItems().keySet();
+            case TransactGetItemsRequest get ->
+                    get.transactItems().stream().map(TransactGetItem::tableName).toList();
+            case TransactWriteItemsRequest write ->
+                    write.transactItems().stream().map(TransactWriteItem::tableName).toList();
+            case null, default -> List.of();
+        };
+    }
+
+    private static String nameIn(String nameOrArn) {
+        int at = nameOrArn.indexOf(TABLE_IN_ARN);
+        return at < 0 ? nameOrArn : nameOrArn.substring(at + TABLE_IN_ARN.length());
+    }
+
+    /** All statements of one request read, or all write, so the first one tells. */
+    private static boolean selects(@Nullable ApiRequest read) {
+        if (read instanceof ExecuteStatementRequest one) {
+            return selects(one.statement());
+        }
+        List<StatementText> all = List.of();
+        if (read instanceof BatchExecuteStatementRequest batch) {
+            all = batch.statements();
+        } else if (read instanceof ExecuteTransactionRequest transaction) {
+            all = transaction.transactStatements();
+        }
+        return !all.isEmpty() && selects(all.getFirst());
+    }
+
+    private static boolean selects(StatementText text) {
+        String statement = text.statement();
+        int at = 0;
+        while (at < statement.length() && Character.isWhitespace(statement.charAt(at))) {
+            at++;
+        }
+        return statement.regionMatches(true, at, SELECT, 0, SELECT.length());
+    }
+}

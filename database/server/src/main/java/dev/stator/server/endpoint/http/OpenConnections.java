@@ -1,0 +1,119 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.protocol.admission.Shares;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The open connections, by the account that last used them. Shared by all threads.
+ *
+ * <p>Nobody knows whose a new connection is. So at the bound it is still taken, and the oldest
+ * connection of the account that has the most is evicted. Connections that have shown no account
+ * count as those of one.
+ *
+ * <p>An evicted connection may finish its requests, in the reserve of {@link Shares}. Once half of
+ * the reserve is taken, the connection that was evicted first is cut off. A new connection is
+ * closed at once only if the event loops do not keep up with that.
+ */
+final class OpenConnections {
+    private final Shares shares;
+
+    /** The connections that are not evicted; the oldest of an account come first. */
+    private final Map<Long, SequencedSet<HttpConnection>> byAccount = new HashMap<>();
+
+    private final Map<HttpConnection, Long> accounts = new HashMap<>();
+
+    /** The evicted connections that are still open and were not cut off, the earliest first. */
+    private final SequencedSet<HttpConnection> finishing = new LinkedHashSet<>();
+
+    private int open;
+
+    OpenConnections(int max) {
+        this.shares = new Shares(max);
+    }
+
+    /** Counts one more, if there may be one more. */
+    synchronized boolean tryOpen(HttpConnection connection) {
+        if (open >= shares.withReserve()) {
+            return false;
+        }
+        if (accounts.size() >= shares.bound()) {
+            HttpConnection evicted =
+                    Collections.max(byAccount.values(), Comparator.comparingInt(SequencedSet::size))
+                            .getFirst();
+            unlist(evicted);
+            finishing.add(evicted);
+            evicted.toLoop(evicted::evict);
+            if (finishing.size() * 2L > shares.withReserve() - shares.bound()) {
+                HttpConnection slow = finishing.removeFirst();
+                slow.toLoop(slow::close);
+            }
+        }
+        open++;
+        list(connection, Sender.UNKNOWN);
+        return true;
+    }
+
+    /** A request with a verified signature of this account came over the connection. */
+    synchronized void usedBy(HttpConnection connection, long account) {
+        if (unlist(connection)) {
+            list(connection, account);
+        }
+    }
+
+    private void list(HttpConnection connection, long account) {
+        accounts.put(connection, account);
+        byAccount.computeIfAbsent(account, _ -> new LinkedHashSet<>()).add(connection);
+    }
+
+    /** Returns false if the connection was evicted before. */
+    private boolean unlist(HttpConnection connection) {
+        Long account = accounts.remove(connection);
+        if (account != null) {
+            byAccount.computeIfPresent(
+                    account,
+                    (_, connections) -> {
+                        connections.remove(connection);
+                        return connections.isEmpty() ? null : connections;
+                    });
+        }
+        return account != null;
+    }
+
+    synchronized void close(HttpConnection connection) {
+        unlist(connection);
+        finishing.remove(connection);
+        open--;
+        if (open == 0) {
+            notifyAll();
+        }
+    }
+
+    synchronized int open() {
+        return open;
+    }
+
+    /** Waits until there are none; false if there still are when the time is over. */
+    synchronized boolean awaitNone(long nanos) throws InterruptedException {
+        long endNanos = System.nanoTime() + nanos;
+        while (open > 0) {
+            long leftNanos = endNanos - System.nanoTime();
+            if (leftNanos <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+        }
+        return true;
+    }
+
+    /** For messages. */
+    @Override
+    public String toString() {
+        return open() + " of " + shares.bound() + " connections";
+    }
+}

@@ -1,0 +1,141 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.router.routing.Overload;
+import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The request that is being put together from its parts. Owned by the event loop of its connection.
+ */
+final class RequestAssembly {
+    private static final int BODY_BYTES_INITIAL_MAX = 64 * 1024;
+
+    private final int bodyBytesMax;
+    private final Sender sender;
+    private BufferBudget.Part budget;
+    private final ByteBufAllocator allocator;
+    private @Nullable HttpRequest head;
+    private ByteBuf body = Unpooled.EMPTY_BUFFER;
+    private long budgetedBytes;
+    private long receivedBytes;
+    private @Nullable Overload refusal;
+    private BodyExcerpt dropped = BodyExcerpt.NONE;
+
+    RequestAssembly(int bodyBytesMax, Sender sender, ByteBufAllocator allocator) {
+        this.bodyBytesMax = bodyBytesMax;
+        this.sender = sender;
+        this.budget = sender.memory();
+        this.allocator = allocator;
+    }
+
+    /** The request whose body is being read; null between requests. */
+    @Nullable HttpRequest head() {
+        return head;
+    }
+
+    /** Begins a request. Returns a status if it must be refused. */
+    Optional<HttpResponseStatus> begin(HttpRequest request) {
+        head = request;
+        sender.begin(request);
+        budget = sender.memory();
+        if (request.decoderResult().isFailure()) {
+            return Optional.of(HttpResponseStatus.BAD_REQUEST);
+        }
+        if (HttpUtil.getContentLength(request, 0L) > bodyBytesMax) {
+            return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+        }
+        boolean expects = request.headers().contains(HttpHeaderNames.EXPECT);
+        return expects && !HttpUtil.is100ContinueExpected(request)
+                ? Optional.of(HttpResponseStatus.EXPECTATION_FAILED)
+                : Optional.empty();
+    }
+
+    /**
+     * Adds part of the body. Returns a status if the request must be refused.
+     *
+     * @param othersWait whether complete requests wait, which need memory to begin
+     */
+    Optional<HttpResponseStatus> append(ByteBuf part, boolean othersWait) {
+        HttpRequest request = head;
+        int bytes = part.readableBytes();
+        if (request == null || bytes == 0) {
+            return Optional.empty();
+        }
+        receivedBytes += bytes;
+        if (receivedBytes > bodyBytesMax) {
+            return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+        }
+        if (refusal == null
+                && ((othersWait && budget.isTight(receivedBytes))
+                        || !budget.tryTake(budgetedBytes, bytes))) {
+            drop(Overload.MEMORY);
+        }
+        if (refusal != null) {
+            dropped = dropped.followedBy(part);
+            return Optional.empty();
+        }
+        budgetedBytes += bytes;
+        if (body.capacity() == 0) {
+            long announced =
+                    Math.min(HttpUtil.getContentLength(request, 0L), BODY_BYTES_INITIAL_MAX);
+            body = allocator.heapBuffer(Math.max(bytes, (int) announced));
+        }
+        body.writeBytes(part);
+        return Optional.empty();
+    }
+
+    /**
+     * Frees the body, and keeps nothing of its rest. The request is still read to its end: a client
+     * that is cut off while it sends sees a broken connection, and cannot know that nothing was
+     * done.
+     */
+    void drop(Overload cause) {
+        refusal = cause;
+        dropped = excerpt();
+        freeBody();
+    }
+
+    /** Why the body was dropped; null where it is kept. */
+    @Nullable Overload refusal() {
+        return refusal;
+    }
+
+    /** The body as it is, valid until {@link #clear}. */
+    Body body() {
+        return new Body(
+                body.array(), body.arrayOffset() + body.readerIndex(), body.readableBytes());
+    }
+
+    /** Returns the ends of the body, also of one that was dropped. */
+    BodyExcerpt excerpt() {
+        return dropped.followedBy(body);
+    }
+
+    int tableHash() {
+        return excerpt().tables().findFirst().orElse("").hashCode();
+    }
+
+    /** Forgets the request and frees its body. */
+    void clear() {
+        head = null;
+        refusal = null;
+        dropped = BodyExcerpt.NONE;
+        receivedBytes = 0;
+        freeBody();
+    }
+
+    private void freeBody() {
+        body.release();
+        body = Unpooled.EMPTY_BUFFER;
+        budget.giveBack(budgetedBytes);
+        budgetedBytes = 0;
+    }
+}

@@ -1,0 +1,20 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.server.security.tls.TlsIdentity;
+import java.util.Optional;
+
+/**
+ * What all connections of a server share.
+ *
+ * @param tls empty for plain HTTP
+ * @param budget of the bytes of bodies
+ * @param openConnections counts them
+ */
+record ServerContext(
+        HttpServerConfig config,
+        Optional<TlsIdentity> tls,
+        ApiFrontDoor frontDoor,
+        HttpResponses responses,
+        LargeBodies largeBodies,
+        BufferBudget budget,
+        OpenConnections openConnections) {}

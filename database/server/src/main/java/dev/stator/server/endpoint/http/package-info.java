@@ -1,0 +1,16 @@
+/**
+ * The HTTP server of the API (protocol AWS JSON 1.0 over HTTP/1.1), on Netty.
+ *
+ * <p>A connection belongs to one event loop, which does everything for it: it puts requests
+ * together ({@link dev.stator.server.endpoint.http.HttpConnection}), checks and reads them ({@link
+ * dev.stator.server.endpoint.http.ApiFrontDoor}), hands them over as an {@link
+ * dev.stator.server.endpoint.http.ApiCall}, and writes the answers in the order of the requests.
+ * Answers may come from any thread.
+ *
+ * <p>Nothing that a client does is unbounded: see {@link
+ * dev.stator.server.endpoint.http.HttpServerConfig}.
+ */
+@NullMarked
+package dev.stator.server.endpoint.http;
+
+import org.jspecify.annotations.NullMarked;

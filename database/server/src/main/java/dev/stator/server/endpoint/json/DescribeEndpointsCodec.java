@@ -1,0 +1,27 @@
+package dev.stator.server.endpoint.json;
+
+import dev.stator.router.operations.tables.DescribeEndpointsRequest;
+import dev.stator.router.operations.tables.DescribeEndpointsRequest.Response.Endpoint;
+import tools.jackson.core.JsonGenerator;
+
+/** DescribeEndpoints. */
+final class DescribeEndpointsCodec {
+    private DescribeEndpointsCodec() {}
+
+    /** A request says nothing; where it was sent to, the head of the message tells. */
+    static DescribeEndpointsRequest read(RequestReader in) {
+        TableNameReader.readNone(in);
+        return new DescribeEndpointsRequest("localhost");
+    }
+
+    static void write(DescribeEndpointsRequest.Response response, JsonGenerator out) {
+        out.writeArrayPropertyStart("Endpoints");
+        for (Endpoint endpoint : response.endpoints()) {
+            out.writeStartObject();
+            out.writeStringProperty("Address", endpoint.address());
+            out.writeNumberProperty("CachePeriodInMinutes", endpoint.cachePeriodInMinutes());
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+    }
+}

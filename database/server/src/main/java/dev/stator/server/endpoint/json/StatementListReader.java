@@ -1,0 +1,72 @@
+package dev.stator.server.endpoint.json;
+
+import dev.stator.api.shapes.StatementText;
+import dev.stator.server.endpoint.json.RequestReader.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the statements of a batch or transaction. */
+final class StatementListReader {
+    /** More than any list may have, and than the refusal of a list shows. */
+    private static final int READ_MAX = 128;
+
+    private final String name;
+    private final int max;
+    private final Function<StatementReader, String> shown;
+    private @Nullable List<StatementReader> statements;
+
+    /**
+     * @param name of the member, as messages call it
+     * @param max elements at most
+     * @param shown an element as messages show it
+     */
+    StatementListReader(String name, int max, Function<StatementReader, String> shown) {
+        this.shown = shown;
+        this.name = name;
+        this.max = max;
+    }
+
+    void read(RequestReader in) {
+        List<StatementReader> read = new ArrayList<>();
+        in.beginList();
+        while (in.nextElement()) {
+            StatementReader statement = new StatementReader();
+            if (!in.isNull()) {
+                in.beginStructure(Position.VALUE);
+                String member;
+                while ((member = in.nextMember()) != null) {
+                    statement.read(member, in);
+                }
+            }
+            read.add(statement);
+            if (read.size() == READ_MAX) {
+                Violations violations = new Violations();
+                violations.checkCount(read, shown, name, max);
+                violations.throwIfAny();
+            }
+        }
+        statements = read;
+    }
+
+    /** Checks the constraints. */
+    void check(Violations violations) {
+        if (statements == null) {
+            violations.addNull(name);
+            return;
+        }
+        violations.checkCount(statements, shown, name, max);
+        for (int i = 0; i < statements.size(); i++) {
+            statements.get(i).check(name + '.' + (i + 1) + ".member", violations);
+        }
+    }
+
+    /** What was read, once it was checked. */
+    List<StatementText> texts() {
+        List<StatementText> texts = new ArrayList<>();
+        Objects.requireNonNull(statements).forEach(statement -> texts.add(statement.text()));
+        return texts;
+    }
+}

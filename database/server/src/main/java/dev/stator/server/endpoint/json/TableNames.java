@@ -1,0 +1,63 @@
+package dev.stator.server.endpoint.json;
+
+import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the TableName of a request, which may be a name or an ARN. Whether an ARN names a table is
+ * for the operation to say.
+ */
+final class TableNames {
+    private static final String ARN_PREFIX = "arn:";
+    private static final int ARN_LENGTH_MAX = 1024;
+
+    private TableNames() {}
+
+    /** A table name of an operation on items; it looks no further if the name is empty. */
+    static void check(@Nullable String tableName, Violations violations) {
+        if (tableName == null) {
+            violations.addNull(MemberConstraints.TABLE_NAME.name());
+        } else if (tableName.isEmpty()) {
+            Violations empty = new Violations();
+            empty.addUnquoted("TableName", Violations.NOT_EMPTY);
+            empty.throwIfAny();
+        } else if (!isArn(tableName)) {
+            MemberConstraints.TABLE_NAME.checkOnce(tableName, violations);
+        }
+    }
+
+    /** The table name of one action of a transaction, whose path is given. */
+    static void checkAt(String parent, @Nullable String tableName, Violations violations) {
+        if (tableName == null || !isArn(tableName)) {
+            MemberConstraints.TABLE_NAME.checkRequired(parent, tableName, violations);
+        }
+    }
+
+    /** A table name of an operation on tables; it is there. */
+    static void checkOfTable(String tableName, Violations violations) {
+        if (!isArn(tableName)) {
+            MemberConstraints.NAME_OF_TABLE.check(tableName, violations);
+        }
+    }
+
+    /** Operations on tables look no further if the name is absent. */
+    static String required(@Nullable String tableName) {
+        if (tableName == null) {
+            throw ApiException.validation(Messages.TABLE_NAME_REQUIRED);
+        }
+        return tableName;
+    }
+
+    /** A key of RequestItems. */
+    static void checkKey(String tableName, Violations violations) {
+        if (!isArn(tableName) && !MemberConstraints.TABLE_NAME.isSatisfiedBy(tableName)) {
+            violations.add(
+                    tableName, "requestItems", MemberConstraints.TABLE_NAME.asMapKeyConstraint());
+        }
+    }
+
+    private static boolean isArn(String tableName) {
+        return tableName.startsWith(ARN_PREFIX) && tableName.length() <= ARN_LENGTH_MAX;
+    }
+}

@@ -1,0 +1,109 @@
+package dev.stator.server.endpoint.json;
+
+import dev.stator.api.shapes.ListTransfersResponse;
+import dev.stator.api.shapes.TransferResponse;
+import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.router.operations.backups.ListTransfersRequest;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import tools.jackson.core.JsonGenerator;
+
+/** ListExports and ListImports, and what the descriptions of exports and imports share. */
+final class TransfersCodec {
+    private static final int PAGE_MAX = 25;
+    private static final Pattern IMPORT_TOKEN = Pattern.compile("[0-9a-f]+");
+    private static final int TOKEN_GROUP = 16;
+    private static final StringMember IMPORT_TOKEN_LENGTH =
+            new StringMember("nextToken", 112, 1024, false);
+    private static final StringMember TABLE_ARN = new StringMember("tableArn", 1, 1024, false);
+
+    private TransfersCodec() {}
+
+    static ListTransfersRequest readList(TransferSpec.Kind kind, RequestReader in) {
+        String limitName = kind == TransferSpec.Kind.EXPORT ? "MaxResults" : "PageSize";
+        String tableArn = null;
+        String token = null;
+        int limit = PAGE_MAX;
+        in.beginRequest();
+        String member;
+        while ((member = in.nextMember()) != null) {
+            if (member.equals("TableArn")) {
+                tableArn = in.string();
+            } else if (member.equals("NextToken")) {
+                token = in.string();
+            } else if (member.equals(limitName)) {
+                limit = in.integer();
+            } else {
+                in.skip();
+            }
+        }
+        in.endRequest();
+        Violations violations = new Violations();
+        TABLE_ARN.check(tableArn, violations);
+        new NumberMember(UnbuiltShapes.lowerFirst(limitName), 1, PAGE_MAX).check(limit, violations);
+        if (token != null && kind == TransferSpec.Kind.IMPORT) {
+            boolean matches =
+                    token.length() % TOKEN_GROUP == 0 && IMPORT_TOKEN.matcher(token).matches();
+            TransferMembers.checkForm(matches, token, "nextToken", "([0-9a-f]{16})+", violations);
+            IMPORT_TOKEN_LENGTH.check(token, violations);
+        }
+        violations.throwIfAny();
+        return new ListTransfersRequest(
+                kind, Optional.ofNullable(tableArn), Optional.ofNullable(token), limit);
+    }
+
+    static void write(ListTransfersResponse response, JsonGenerator out) {
+        boolean isExport = response.kind() == TransferSpec.Kind.EXPORT;
+        out.writeArrayPropertyStart(isExport ? "ExportSummaries" : "ImportSummaryList");
+        for (TransferResponse each : response.transfers()) {
+            out.writeStartObject();
+            if (isExport) {
+                ExportCodec.writeSummary(each, out);
+            } else {
+                ImportCodec.writeSummary(each, out);
+                writeTableAndTimes(each, out);
+            }
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+        StringsWriter.writeOptional("NextToken", response.nextToken(), out);
+    }
+
+    private static void beginImport(
+            TransferResponse response, TransferSpec.Import spec, JsonGenerator out) {
+        out.writeObjectPropertyStart("ImportTableDescription");
+        ImportCodec.write(response, spec, out);
+    }
+
+    static void write(TransferResponse response, JsonGenerator out) {
+        Transfer transfer = response.transfer();
+        switch (transfer.spec()) {
+            case TransferSpec.Export export -> {
+                out.writeObjectPropertyStart("ExportDescription");
+                ExportCodec.write(response, export, out);
+            }
+            case TransferSpec.Import load -> beginImport(response, load, out);
+            case TransferSpec.ObjectImport(var load) -> beginImport(response, load, out);
+        }
+        out.writeStringProperty("ClientToken", transfer.clientToken());
+        StringsWriter.writeOptional("TableId", response.table().tableId(), out);
+        writeTableAndTimes(response, out);
+        transfer.outcome()
+                .failure()
+                .ifPresent(failure -> {
+                    out.writeStringProperty("FailureCode", failure.code());
+                    out.writeStringProperty("FailureMessage", failure.message());
+                });
+        out.writeEndObject();
+    }
+
+    private static void writeTableAndTimes(TransferResponse response, JsonGenerator out) {
+        Transfer transfer = response.transfer();
+        StringsWriter.writeOptional("TableArn", response.table().tableArn(), out);
+        StringsWriter.writeTime("StartTime", transfer.startedMillis(), out);
+        if (transfer.hasEnded()) {
+            StringsWriter.writeTime("EndTime", transfer.outcome().endedMillis(), out);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package dev.stator.server.endpoint.json;
+
+import dev.stator.server.endpoint.json.RequestReader.Position;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the service model says of requests whose feature is not built: their members are checked
+ * against it, and then forgotten. The shapes are in a file beside this class.
+ */
+final class UnbuiltShapes {
+    private static final String FILE = "unbuilt-shapes.txt";
+    private static final Map<String, Shape> SHAPES = read();
+
+    private UnbuiltShapes() {}
+
+    private sealed interface Shape {
+        record Text(Bounds length, @Nullable Pattern pattern) implements Shape {}
+
+        record Constant(List<String> names) implements Shape {}
+
+        record Whole(Bounds bounds) implements Shape {}
+
+        record Truth() implements Shape {}
+
+        record Sequence(String element, Bounds length) implements Shape {}
+
+        record Structure(SequencedMap<String, Member> members) implements Shape {}
+    }
+
+    private record Member(String shape, boolean required) {}
+
+    private record Bounds(long min, long max) {
+        /** Where there is a bound, it stands after the kind of the shape; a hyphen is none. */
+        static Bounds of(String[] words, int at) {
+            return new Bounds(
+                    bound(words, at, Long.MIN_VALUE), bound(words, at + 1, Long.MAX_VALUE));
+        }
+
+        private static long bound(String[] words, int at, long otherwise) {
+            return at >= words.length || words[at].equals("-")
+                    ? otherwise
+                    : Long.parseLong(words[at]);
+        }
+
+        void check(long value, String shown, String what, String path, Violations violations) {
+            if (value < min) {
+                violations.add(
+                        shown,
+                        path,
+                        "Member must have " + what + " greater than or equal to " + min);
+            }
+            if (value > max) {
+                violations.add(
+                        shown, path, "Member must have " + what + " less than or equal to " + max);
+            }
+        }
+    }
+
+    private static Map<String, Shape> read() {
+        Map<String, Shape> shapes = new HashMap<>();
+        try (InputStream file = UnbuiltShapes.class.getResourceAsStream(FILE)) {
+            String text =
+                    new String(
+                            Objects.requireNonNull(file, FILE).readAllBytes(),
+                            StandardCharsets.UTF_8);
+            text.lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .forEach(line -> shapes.put(line.substring(0, line.indexOf(' ')), shape(line)));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+        return Map.copyOf(shapes);
+    }
+
+    private static Shape shape(String line) {
+        String[] words = line.split(" ", -1);
+        return switch (words[1]) {
+            case "text" ->
+                    new Shape.Text(
+                            Bounds.of(words, 2),
+                            words.length > 4 ? Pattern.compile(line.split(" ", 5)[4]) : null);
+            case "enum" -> new Shape.Constant(List.of(words).subList(2, words.length));
+            case "number" -> new Shape.Whole(Bounds.of(words, 2));
+            case "truth" -> new Shape.Truth();
+
+            case "list" -> new Shape.Sequence(words[2], Bounds.of(words, 3));
+
+            default -> structure(words);
+        };
+    }
+
+    private static Shape structure(String[] words) {
+        SequencedMap<String, Member> members = new LinkedHashMap<>();
+        for (int i = 2; i < words.length; i++) {
+            int end = words[i].indexOf(':');
+            boolean required = words[i].charAt(end - 1) == '!';
+            members.put(
+                    words[i].substring(0, required ? end - 1 : end),
+                    new Member(words[i].substring(end + 1), required));
+        }
+        return new Shape.Structure(members);
+    }
+
+    /** Checks a member of a request, or passes over it if the service does not know it. */
+    static void checkMember(
+            String operation, String member, RequestReader in, Violations violations) {
+        if (SHAPES.get(operation) instanceof Shape.Structure(var members)
+                && members.containsKey(member)) {
+            check(members.get(member).shape(), lowerFirst(member), in, violations);
+        } else {
+            in.skip();
+        }
+    }
+
+    private static void check(String name, String path, RequestReader in, Violations violations) {
+        switch (Objects.requireNonNull(SHAPES.get(name), name)) {
+            case Shape.Text(Bounds length, Pattern pattern) -> {
+                String text = in.string();
+                if (pattern != null && !pattern.matcher(text).matches()) {
+                    violations.add(
+                            text,
+                            path,
+                            "Member must satisfy regular expression pattern: " + pattern);
+                }
+                length.check(text.length(), text, "length", path, violations);
+            }
+            case Shape.Constant(List<String> names) -> {
+                String text = in.string();
+                if (!names.contains(text)) {
+                    violations.add(text, path, "Member must satisfy enum value set: " + names);
+                }
+            }
+            case Shape.Whole(Bounds bounds) -> {
+                long number = in.longInteger();
+                bounds.check(number, Long.toString(number), "value", path, violations);
+            }
+            case Shape.Truth() -> in.bool();
+
+            case Shape.Sequence(String element, Bounds length) ->
+                    checkElements(element, length, path, in, violations);
+            case Shape.Structure(var members) -> checkMembers(members, path, in, violations);
+        }
+    }
+
+    private static void checkElements(
+            String element, Bounds length, String path, RequestReader in, Violations violations) {
+        in.beginList();
+        int count = 0;
+        while (in.nextElement()) {
+            count++;
+            if (!in.isNull()) {
+                check(element, path + "." + count + ".member", in, violations);
+            }
+        }
+        length.check(count, "[]", "length", path, violations);
+    }
+
+    private static void checkMembers(
+            SequencedMap<String, Member> members,
+            String path,
+            RequestReader in,
+            Violations violations) {
+        List<String> absent = new ArrayList<>();
+        members.forEach((name, member) -> {
+            if (member.required()) {
+                absent.add(name);
+            }
+        });
+        in.beginStructure(Position.MEMBER);
+        String name;
+        while ((name = in.nextMember()) != null) {
+            Member member = members.get(name);
+            if (member == null) {
+                in.skip();
+            } else {
+                absent.remove(name);
+                check(member.shape(), path + "." + lowerFirst(name), in, violations);
+            }
+        }
+        absent.forEach(required -> violations.addNull(path + "." + lowerFirst(required)));
+    }
+
+    static String lowerFirst(String name) {
+        return Character.toLowerCase(name.charAt(0)) + name.substring(1);
+    }
+}

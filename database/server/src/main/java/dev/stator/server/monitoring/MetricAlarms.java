@@ -1,0 +1,230 @@
+package dev.stator.server.monitoring;
+
+import dev.stator.protocol.alarms.Alarm;
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.scrub.ScrubFinding;
+import dev.stator.server.monitoring.metrics.Metric;
+import dev.stator.server.monitoring.metrics.Scrape;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.DoublePredicate;
+
+/** Finds the threats to durability in the metrics of a process, so that both say the same. */
+final class MetricAlarms {
+    private static final double BEHIND_SECONDS = 300;
+    private static final double DISK_LOW_PART = 0.2;
+    private static final double DISK_FULL_PART = 0.05;
+    private static final double EXPIRES_DAYS = 30;
+    private static final double EXPIRES_SOON_DAYS = 7;
+    private static final double BYTES_PER_GIB = 1 << 30;
+
+    /**
+     * @param message takes the value of the gauge
+     */
+    private record Rule(AlarmKind kind, Metric gauge, DoublePredicate holds, String message) {
+        static Rule ofAny(AlarmKind kind, Metric gauge, String what) {
+            return new Rule(kind, gauge, value -> value > 0, what + ": %.0f");
+        }
+    }
+
+    private static final List<Rule> RULES =
+            List.of(
+                    Rule.ofAny(
+                            AlarmKind.NO_LEADER,
+                            Metric.REPLICAS_LEADERLESS,
+                            "replicas whose partitions have no leader"),
+                    Rule.ofAny(
+                            AlarmKind.REPLICAS_MISSING,
+                            Metric.REPLICAS_MISSING,
+                            "replicas that are missing on the node"),
+                    Rule.ofAny(
+                            AlarmKind.REPLICAS_DAMAGED,
+                            Metric.REPLICAS_DAMAGED,
+                            "replicas with damage that is not repaired yet"),
+                    Rule.ofAny(
+                            AlarmKind.REPLICAS_DAMAGED,
+                            Metric.REPLICAS_STOPPED,
+                            "replicas that have stopped after an error"),
+                    Rule.ofAny(
+                            AlarmKind.SCRUB_FINDING,
+                            Metric.SCRUB_DAMAGED_FILES,
+                            "files that have failed their checksum"),
+                    Rule.ofAny(
+                            AlarmKind.SCRUB_OVERDUE,
+                            Metric.SCRUB_OVERDUE_PARTITIONS,
+                            "partitions that were not verified for two scrub periods"),
+                    new Rule(
+                            AlarmKind.ARCHIVE_BEHIND,
+                            Metric.ARCHIVE_LAG_SECONDS,
+                            seconds -> seconds > BEHIND_SECONDS,
+                            "the latest restorable time is %.0f s old"),
+                    new Rule(
+                            AlarmKind.ARCHIVE_BEHIND,
+                            Metric.ARCHIVE_SPOOL_AGE_SECONDS,
+                            seconds -> seconds > BEHIND_SECONDS,
+                            "changes have waited %.0f s for their upload"),
+                    new Rule(
+                            AlarmKind.ARCHIVE_FAILS,
+                            Metric.ARCHIVE_FAILING,
+                            value -> value > 0,
+                            "the node cannot use the object store"),
+                    new Rule(
+                            AlarmKind.ARCHIVE_CLOCK_GAP,
+                            Metric.ARCHIVE_CLOCK_GAP_OPEN,
+                            value -> value > 0,
+                            "there are no new restore points because of a wrong clock; once the clocks are right, run 'stator admin confirm-clock'"),
+                    Rule.ofAny(
+                            AlarmKind.ARCHIVE_FINDING,
+                            Metric.ARCHIVE_OPEN_FINDINGS,
+                            "open findings in the archive"));
+
+    private final Scrape metrics;
+
+    /** The messages of each kind and subject. */
+    private final Map<Condition, List<String>> found = new LinkedHashMap<>();
+
+    private MetricAlarms(Scrape metrics) {
+        this.metrics = metrics;
+    }
+
+    static List<Condition> of(Scrape metrics) {
+        MetricAlarms alarms = new MetricAlarms(metrics);
+        RULES.forEach(alarms::check);
+        alarms.checkIncomplete();
+        alarms.checkAbsent();
+        alarms.checkFindings();
+        alarms.checkDisks();
+        alarms.checkCertificate(Metric.RPC_CERTIFICATE_DAYS_LEFT, "between nodes");
+        alarms.checkCertificate(Metric.TLS_CERTIFICATE_DAYS_LEFT, "for clients");
+        List<Condition> all = new ArrayList<>();
+        alarms.found.forEach((key, messages) ->
+                all.add(new Condition(key.kind(), key.subject(), String.join("; ", messages))));
+        return all;
+    }
+
+    private void check(Rule rule) {
+        for (GaugeDataPointSnapshot point : points(rule.gauge)) {
+            if (rule.holds.test(point.getValue())) {
+                add(rule.kind, nodeOf(point), rule.message, point.getValue());
+            }
+        }
+    }
+
+    /**
+     * The gauge of incomplete replicas also counts those that other rules name, and log replicas.
+     */
+    private void checkIncomplete() {
+        Map<String, Double> waiting = byNode(Metric.REPLICAS_INCOMPLETE);
+        for (Metric other :
+                List.of(
+                        Metric.REPLICAS_MISSING,
+                        Metric.REPLICAS_DAMAGED,
+                        Metric.REPLICAS_STOPPED,
+                        Metric.LOG_REPLICAS)) {
+            byNode(other).forEach((node, count) -> waiting.merge(node, -count, Double::sum));
+        }
+        waiting.forEach((node, count) -> {
+            if (count > 0) {
+                add(
+                        AlarmKind.REPLICAS_MISSING,
+                        node,
+                        "replicas that are still being copied: %.0f",
+                        count);
+            }
+        });
+    }
+
+    /** A node that is not heard has an alarm of its own. */
+    private void checkAbsent() {
+        Map<String, Double> unheard = byNode(Metric.NODES_UNHEARD);
+        byNode(Metric.MEMBERS_ABSENT)
+                .forEach((node, count) -> {
+                    if (count > 0 && unheard.getOrDefault(node, 0.0) == 0) {
+                        add(
+                                AlarmKind.REPLICAS_MISSING,
+                                node,
+                                "replicas on other nodes that have not caught up: %.0f",
+                                count);
+                    }
+                });
+    }
+
+    private void checkFindings() {
+        for (GaugeDataPointSnapshot point : points(Metric.SCRUB_FINDINGS)) {
+            String word = Objects.requireNonNull(point.getLabels().get("kind"));
+            boolean isOpen = ScrubFinding.Kind.valueOf(word.toUpperCase(Locale.ROOT)).isOpen();
+            if (point.getValue() > 0) {
+                add(
+                        isOpen ? AlarmKind.SCRUB_FINDING : AlarmKind.SCRUB_HEALED,
+                        nodeOf(point),
+                        "findings of the kind %s: %.0f",
+                        word,
+                        point.getValue());
+            }
+        }
+    }
+
+    private void checkDisks() {
+        Map<String, Double> sizes = byNode(Metric.DISK_SIZE_BYTES);
+        Map<String, Double> full = byNode(Metric.DISK_FULL);
+        byNode(Metric.DISK_FREE_BYTES)
+                .forEach((node, free) -> {
+                    double part = free / sizes.getOrDefault(node, free);
+                    // A small disk keeps up to a fifth for what was written.
+                    boolean refuses = full.getOrDefault(node, 0.0) > 0;
+                    if (refuses || part < DISK_LOW_PART) {
+                        add(
+                                refuses || part < DISK_FULL_PART
+                                        ? AlarmKind.DISK_FULL
+                                        : AlarmKind.DISK_LOW,
+                                node,
+                                "%.1f GiB of the disk are free, which is %.1f %%%s",
+                                free / BYTES_PER_GIB,
+                                100 * part,
+                                refuses ? "; writes are refused" : "");
+                    }
+                });
+    }
+
+    private void checkCertificate(Metric gauge, String use) {
+        for (GaugeDataPointSnapshot point : points(gauge)) {
+            double days = point.getValue();
+            if (days < EXPIRES_DAYS) {
+                add(
+                        days < EXPIRES_SOON_DAYS
+                                ? AlarmKind.CERTIFICATE_EXPIRES_SOON
+                                : AlarmKind.CERTIFICATE_EXPIRES,
+                        Alarm.OF_CERTIFICATE + use,
+                        days < 0 ? "it expired %.1f days ago" : "it expires in %.1f days",
+                        Math.abs(days));
+            }
+        }
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // Rules hold their formats.
+    private void add(AlarmKind kind, String subject, String format, Object... values) {
+        found.computeIfAbsent(new Condition(kind, subject, ""), _ -> new ArrayList<>())
+                .add(String.format(Locale.ROOT, format, values));
+    }
+
+    private Map<String, Double> byNode(Metric gauge) {
+        Map<String, Double> values = new HashMap<>();
+        points(gauge).forEach(point -> values.put(nodeOf(point), point.getValue()));
+        return values;
+    }
+
+    private static String nodeOf(GaugeDataPointSnapshot point) {
+        return Objects.requireNonNullElse(point.getLabels().get("node"), "");
+    }
+
+    private List<GaugeDataPointSnapshot> points(Metric gauge) {
+        return metrics.samples(gauge, GaugeDataPointSnapshot.class);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.stator.server.monitoring;
+
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.partitions.ReplicaReport.Content;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.storagenode.shard.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Names the partitions and replicas behind one node's NoLeader and ReplicasMissing. Splits and
+ * moves affect one partition after another, and their times must not add up to an alarm.
+ *
+ * @param name the subject of the node's conditions
+ */
+record ReplicaCauses(String name, NodeId id, List<ReplicaStatus> replicas, Hearing hearing) {
+    /** Returns the conditions with this node's causes, and with those that NodeUnheard covers. */
+    List<Condition> addTo(List<Condition> conditions) {
+        List<Condition.Key> unheard =
+                hearing.names(false).stream()
+                        .map(node -> new Condition.Key(AlarmKind.NODE_UNHEARD, node))
+                        .toList();
+        List<String> absent = absent();
+        List<Condition> all = new ArrayList<>();
+        for (Condition each : conditions) {
+            if (each.key().equals(new Condition.Key(AlarmKind.NO_LEADER, name))) {
+                all.add(each.withCauses(leaderless()));
+            } else if (each.key().equals(new Condition.Key(AlarmKind.REPLICAS_MISSING, name))) {
+                Stream<String> elsewhere = unheard.isEmpty() ? absent.stream() : Stream.empty();
+                all.add(each.withCauses(Stream.concat(incomplete(), elsewhere).toList()));
+            } else {
+                all.add(each);
+            }
+        }
+        if (!unheard.isEmpty() && !absent.isEmpty()) {
+            String message = "replicas on other nodes are absent";
+            all.add(new Condition(AlarmKind.REPLICAS_MISSING, name, message, absent, unheard));
+        }
+        return all;
+    }
+
+    private List<String> leaderless() {
+        return oldest(replica -> !hearing.hasLeader(replica))
+                .map(replica -> replica.group().toString())
+                .toList();
+    }
+
+    private Stream<String> incomplete() {
+        Member log = new Member(id, Member.Role.LOG);
+        return oldest(replica ->
+                        replica.content() != Content.WHOLE
+                                && !replica.configuration().members().contains(log))
+                .map(replica -> cause(replica, id));
+    }
+
+    private List<String> absent() {
+        return oldest(replica -> replica.leads() && absentOf(replica).findAny().isPresent())
+                .flatMap(replica -> absentOf(replica).map(member -> cause(replica, member.node())))
+                .toList();
+    }
+
+    private Stream<Member> absentOf(ReplicaStatus replica) {
+        return replica.configuration().members().stream().filter(hearing::isAbsent);
+    }
+
+    /** Selects by the group's number, so that each reading names the same causes. */
+    private Stream<ReplicaStatus> oldest(Predicate<ReplicaStatus> test) {
+        return replicas.stream()
+                .filter(test)
+                .sorted(Comparator.comparing(ReplicaStatus::group))
+                .limit(Condition.CAUSES_MAX);
+    }
+
+    private static String cause(ReplicaStatus replica, NodeId node) {
+        return replica.group() + " on " + node;
+    }
+}

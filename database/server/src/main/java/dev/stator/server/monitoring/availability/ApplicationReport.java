@@ -1,0 +1,68 @@
+package dev.stator.server.monitoring.availability;
+
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.protocol.availability.Subject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What an application has seen, as a header of one of its requests tells it: a name, and entries
+ * such as {@code r800=120} for 120 reads of 800 µs, or {@code wf5000000=1} for a failed write.
+ */
+record ApplicationReport(String application, List<Entry> entries) {
+    static final int ENTRIES_MAX = 160;
+    static final long COUNT_MAX = 10_000_000;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+    private static final Pattern ENTRY = Pattern.compile("([rw])(f?)([0-9]{1,9})=([0-9]{1,8})");
+
+    record Entry(Access access, boolean failed, long micros, long count) {}
+
+    /**
+     * @throws IllegalArgumentException if the text is not a report; the message does not repeat it
+     */
+    static ApplicationReport parse(String text) {
+        String[] words = text.split(" ", ENTRIES_MAX + 2);
+        if (!NAME.matcher(words[0]).matches()) {
+            throw new IllegalArgumentException(
+                    "it must begin with a name of 1 to 64 letters, digits, '_', '-' and '.'");
+        }
+        if (words.length > ENTRIES_MAX + 1) {
+            throw new IllegalArgumentException("it has more than " + ENTRIES_MAX + " entries");
+        }
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 1; i < words.length; i++) {
+            Matcher entry = ENTRY.matcher(words[i]);
+            if (!entry.matches() || Long.parseLong(entry.group(4)) > COUNT_MAX) {
+                throw new IllegalArgumentException(
+                        "entry %d is not of the form r800=120, with a count of at most %d"
+                                .formatted(i, COUNT_MAX));
+            }
+            entries.add(
+                    new Entry(
+                            entry.group(1).equals("r") ? Access.READ : Access.WRITE,
+                            !entry.group(2).isEmpty(),
+                            Long.parseLong(entry.group(3)),
+                            Long.parseLong(entry.group(4))));
+        }
+        return new ApplicationReport(words[0], entries);
+    }
+
+    /**
+     * @param account that of the request's signature: no report names one
+     */
+    void countInto(Measures measures, String account) {
+        Subject subject = Subject.application(account, application);
+        for (Entry entry : entries) {
+            measures.report(
+                    subject,
+                    entry.access(),
+                    entry.count(),
+                    entry.failed() ? entry.count() : 0,
+                    TimeUnit.MICROSECONDS.toNanos(entry.micros()));
+        }
+    }
+}

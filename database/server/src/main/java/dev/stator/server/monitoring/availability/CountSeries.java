@@ -1,0 +1,137 @@
+package dev.stator.server.monitoring.availability;
+
+import static dev.stator.protocol.availability.HistoryQuery.PERIOD_SECONDS;
+import static dev.stator.protocol.availability.HistoryQuery.periodOf;
+
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.protocol.availability.HistoryQuery;
+import dev.stator.protocol.availability.Subject;
+import dev.stator.protocol.availability.SubjectCounts;
+import dev.stator.storageengine.disk.Disk;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The history of one kind of subject. Each second is appended to the files of seconds, so a killed
+ * process loses about one. A period that has ended is summed up from these into the files of
+ * periods, if need be by the next run. One thread owns it.
+ */
+final class CountSeries {
+    /** With more subjects, several seconds share a record. That bounds the bytes of an hour. */
+    private static final int SUBJECTS_PER_SECOND = 50;
+
+    /** Counts of a second may still arrive for so long. */
+    private static final int LATE_SECONDS = 2;
+
+    private static final int HOUR_SECONDS = 3_600;
+    private static final int DAY_SECONDS = 86_400;
+
+    /** The files of seconds get this part of the size that those of periods get. */
+    private static final int SECONDS_PART = 16;
+
+    private final Subject.Kind kind;
+    private final RecordFiles seconds;
+    private final RecordFiles periods;
+
+    /** The periods before this second are in their files. */
+    private long summedUntilSecond;
+
+    /** The counts that wait for their record, and the latest second among them. */
+    private SubjectCounts held;
+
+    private long heldSecond;
+    private long writtenSecond;
+
+    CountSeries(Disk disk, Subject.Kind kind, long bytesMax) throws IOException {
+        String name = kind.name().toLowerCase(Locale.ROOT);
+        this.kind = kind;
+        this.seconds =
+                new RecordFiles(
+                        disk,
+                        name + "-seconds",
+                        new RecordFiles.Limits(
+                                HOUR_SECONDS,
+                                HistoryQuery.RECENT_SECONDS + 2 * PERIOD_SECONDS,
+                                bytesMax / SECONDS_PART));
+        this.periods =
+                new RecordFiles(
+                        disk,
+                        name + "-periods",
+                        new RecordFiles.Limits(DAY_SECONDS, HistoryQuery.KEPT_SECONDS, bytesMax));
+        this.summedUntilSecond = periods.lastSecond() + PERIOD_SECONDS;
+        this.held = new SubjectCounts(kind);
+    }
+
+    List<RecordFiles> files() {
+        return List.of(seconds, periods);
+    }
+
+    void add(long countedSecond, SubjectCounts counts) {
+        if (countedSecond < summedUntilSecond - PERIOD_SECONDS) { // The clock was set back far.
+            flush();
+            summedUntilSecond = periodOf(countedSecond);
+        }
+        long second = Math.max(countedSecond, summedUntilSecond);
+        if (periodOf(second) != periodOf(heldSecond)) {
+            flush();
+        }
+        held.add(counts);
+        heldSecond = second;
+        flushIfDue(second);
+    }
+
+    void tick(long nowSecond) {
+        flushIfDue(nowSecond);
+        long ended = periodOf(nowSecond - LATE_SECONDS);
+        if (ended > summedUntilSecond) {
+            flush();
+            sumUp(ended);
+        }
+    }
+
+    private void flushIfDue(long second) {
+        if (held.size() <= SUBJECTS_PER_SECOND * Math.max(1, second - writtenSecond)) {
+            flush();
+        }
+    }
+
+    void flush() {
+        if (held.size() > 0) {
+            seconds.append(heldSecond, held.encode());
+            held = new SubjectCounts(kind);
+            writtenSecond = heldSecond;
+        }
+    }
+
+    private void sumUp(long untilSecond) {
+        SortedMap<Long, SubjectCounts> sums = new TreeMap<>();
+        var _ =
+                seconds.read(
+                        summedUntilSecond,
+                        untilSecond,
+                        () -> true,
+                        (second, content) ->
+                                sums.computeIfAbsent(periodOf(second), _ -> new SubjectCounts(kind))
+                                        .addFrom(content));
+        sums.forEach((period, counts) -> periods.append(period, counts.encode()));
+        summedUntilSecond = untilSecond;
+    }
+
+    /** Visits the records that a query asks for, and returns what the reads have missed. */
+    List<RecordFiles.Missed> read(
+            HistoryQuery query, BooleanSupplier hasTime, Frames.Visitor visitor) {
+        long from = query.fromSecond();
+        long to = query.toSecond();
+        if (heldSecond >= from && heldSecond < to) {
+            visitor.record(heldSecond, new BinaryReader(held.encode()));
+        }
+        long border = query.isByPeriods() ? summedUntilSecond : 0;
+        return List.of(
+                seconds.read(Math.max(from, border), to, hasTime, visitor),
+                periods.read(from, Math.min(to, border), hasTime, visitor));
+    }
+}

@@ -1,0 +1,266 @@
+package dev.stator.server.monitoring.availability;
+
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.protocol.availability.HistoryQuery;
+import dev.stator.protocol.availability.NodeHistory;
+import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Subject;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The history of one process in a directory of its own: counts, silences, and a pulse. The pulse
+ * says when the process last ran, so the next run can record the time in between. Nothing that is
+ * wrong with the files stops the history. One thread owns it.
+ */
+final class History {
+    private static final String PULSE_FILE = "pulse";
+    private static final int PULSE_BYTES_MAX = 64;
+
+    /** An answer has the newest silences only. */
+    private static final int SILENCES_MAX = 1_000;
+
+    /** Each other series gets this part of the size that the tables get. */
+    private static final int OTHERS_PART = 8;
+
+    /** A shorter freeze is recorded, and raises no alarm. */
+    private static final long GRAVE_FREEZE_MILLIS = 5_000;
+
+    /** A silence that lasts is written again after this part of its length. */
+    private static final int REWRITE_PART = 50;
+
+    private static final int DAY_SECONDS = 86_400;
+
+    /**
+     * A run of the process.
+     *
+     * @param incarnation counts the runs of the data directory
+     * @param mayFollowOlder whether a version that keeps no history can open the directory
+     */
+    record Run(long incarnation, boolean mayFollowOlder) {}
+
+    private record Pulse(long millis, long incarnation, boolean isStop) {}
+
+    private final Disk disk;
+    private final Run run;
+    private final Map<Subject.Kind, CountSeries> series = new EnumMap<>(Subject.Kind.class);
+    private final RecordFiles silences;
+    private Optional<Silence> lastFault = Optional.empty();
+
+    /** The latest silence, while the files have only a shorter form of it. */
+    private Optional<Silence> unwritten = Optional.empty();
+
+    private Silence written = new Silence(0, 0, Silence.Cause.ABSENT);
+    private boolean hasPulseFile;
+    private Optional<IOException> pulseFailure = Optional.empty();
+
+    /**
+     * Opens the files, and records the silence before this run.
+     *
+     * @param bytesMax bounds the periods of the tables; the other bounds follow from it
+     */
+    History(Disk disk, Run run, long bytesMax, long nowMillis) throws IOException {
+        this.disk = disk;
+        this.run = run;
+        for (Subject.Kind kind : Subject.Kind.values()) {
+            long ofKind = kind == Subject.Kind.TABLE ? bytesMax : bytesMax / OTHERS_PART;
+            series.put(kind, new CountSeries(disk, kind, ofKind));
+        }
+        this.silences =
+                new RecordFiles(
+                        disk,
+                        "silences",
+                        new RecordFiles.Limits(
+                                DAY_SECONDS, HistoryQuery.KEPT_SECONDS, bytesMax / OTHERS_PART));
+        this.hasPulseFile = disk.list().contains(PULSE_FILE);
+        record(silenceBefore(nowMillis));
+        beat(nowMillis, false);
+    }
+
+    private Silence silenceBefore(long nowMillis) {
+        Pulse last = readPulse().orElse(null);
+        long known = last == null ? 0 : last.incarnation;
+        boolean isUnmeasured = run.mayFollowOlder && run.incarnation > known + 1;
+        if (last == null) {
+            long second = files().mapToLong(RecordFiles::lastSecond).max().orElse(0);
+            return new Silence(
+                    second == 0 ? 0 : TimeUnit.SECONDS.toMillis(second + 1),
+                    nowMillis,
+                    isUnmeasured || second > 0 ? Silence.Cause.UNMEASURED : Silence.Cause.ABSENT);
+        }
+        Silence.Cause ended = last.isStop ? Silence.Cause.STOPPED : Silence.Cause.DIED;
+        return new Silence(last.millis, nowMillis, isUnmeasured ? Silence.Cause.UNMEASURED : ended);
+    }
+
+    private Optional<Pulse> readPulse() {
+        List<Pulse> found = new ArrayList<>();
+        try (DiskFile file = disk.open(PULSE_FILE)) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), PULSE_BYTES_MAX));
+            file.read(bytes, 0);
+            var _ =
+                    Frames.read(
+                            bytes.array(),
+                            (_, content) ->
+                                    found.add(
+                                            new Pulse(
+                                                    content.readFixed64(),
+                                                    content.readFixed64(),
+                                                    content.readBoolean())));
+            return found.stream().findFirst();
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    private void beat(long nowMillis, boolean isStop) {
+        BinaryWriter content = new BinaryWriter();
+        content.writeFixed64(nowMillis);
+        content.writeFixed64(run.incarnation);
+        content.writeBoolean(isStop);
+        byte[] frame = Frames.of(secondOf(nowMillis), content.toByteArray());
+        try {
+            hasPulseFile = hasPulseFile || disk.list().contains(PULSE_FILE);
+            try (DiskFile file = hasPulseFile ? disk.open(PULSE_FILE) : disk.create(PULSE_FILE)) {
+                file.write(ByteBuffer.wrap(frame), 0);
+            }
+            pulseFailure = Optional.empty();
+        } catch (IOException e) {
+            hasPulseFile = false;
+            pulseFailure = Optional.of(e);
+        }
+    }
+
+    private static long secondOf(long millis) {
+        return TimeUnit.MILLISECONDS.toSeconds(millis);
+    }
+
+    /** A silence is filed under the second in which it ends. */
+    private void record(Silence silence) {
+        long millis = silence.toMillis() - silence.fromMillis();
+        if (silence.cause() == Silence.Cause.DIED
+                || (silence.cause() == Silence.Cause.FROZEN && millis >= GRAVE_FREEZE_MILLIS)) {
+            lastFault = Optional.of(silence);
+        }
+        if (silence.beginning().equals(written.beginning())) {
+            unwritten = Optional.of(silence);
+        } else if (millis > 0) {
+            unwritten.ifPresent(this::write);
+            write(silence);
+        }
+    }
+
+    private void write(Silence silence) {
+        BinaryWriter content = new BinaryWriter();
+        silence.write(content);
+        silences.append(secondOf(silence.toMillis()), content.toByteArray());
+        written = silence;
+        unwritten = Optional.empty();
+    }
+
+    private CountSeries series(Subject.Kind kind) {
+        return Objects.requireNonNull(series.get(kind));
+    }
+
+    private Stream<RecordFiles> files() {
+        return Stream.concat(
+                series.values().stream().flatMap(each -> each.files().stream()),
+                Stream.of(silences));
+    }
+
+    /** Records what was measured, and until when the process has served. */
+    void tick(Measures measures, long nowMillis) {
+        Measures.Batch batch = measures.takeForHistory();
+        for (Sample sample : batch.samples()) {
+            sample.kinds().forEach((kind, counts) -> series(kind).add(sample.second(), counts));
+        }
+        batch.silences().forEach(this::record);
+        if ((nowMillis - written.toMillis()) * REWRITE_PART > nowMillis - written.fromMillis()) {
+            unwritten.ifPresent(this::write);
+        }
+        series.values().forEach(each -> each.tick(secondOf(nowMillis)));
+        files().forEach(RecordFiles::retry);
+        beat(measures.servedUntilMillis(nowMillis), false);
+    }
+
+    void stop(long nowMillis) {
+        unwritten.ifPresent(this::write);
+        series.values().forEach(CountSeries::flush);
+        beat(nowMillis, true);
+    }
+
+    /** Returns the latest death or long freeze that this run has recorded. */
+    Optional<Silence> lastFault() {
+        return lastFault;
+    }
+
+    /** Returns why the disk does not take the history at present. */
+    Optional<IOException> failure() {
+        return pulseFailure.or(() -> files().flatMap(each -> each.failure().stream()).findFirst());
+    }
+
+    /**
+     * Answers a query.
+     *
+     * @param hasTime once it is false, older files are left out, and the answer says so
+     */
+    NodeHistory read(HistoryQuery query, String node, BooleanSupplier hasTime) {
+        NodeHistory answer = new NodeHistory(query, node);
+        List<RecordFiles.Missed> missed = new ArrayList<>();
+        missed.add(readSilences(query, answer));
+        for (Subject.Kind kind : Subject.Kind.values()) {
+            if (kind == query.kind() || (query.listsSubjects() && kind == query.listedKind())) {
+                missed.addAll(
+                        series(kind)
+                                .read(
+                                        query,
+                                        kind == Subject.Kind.SERVICE ? () -> true : hasTime,
+                                        (second, content) -> answer.add(kind, second, content)));
+            }
+        }
+        missed.forEach(each -> answer.cutBefore(each.cutBeforeSecond()));
+        if (missed.stream().anyMatch(RecordFiles.Missed::isDamaged)) {
+            answer.damaged();
+        }
+        return answer;
+    }
+
+    private RecordFiles.Missed readSilences(HistoryQuery query, NodeHistory answer) {
+        Map<Silence, Silence> longest = new LinkedHashMap<>();
+        unwritten.ifPresent(silence -> longest.put(silence.beginning(), silence));
+        RecordFiles.Missed missed =
+                silences.read(
+                        query.fromSecond(),
+                        Long.MAX_VALUE,
+                        () -> longest.size() <= SILENCES_MAX,
+                        (_, content) -> {
+                            Silence silence = Silence.read(content);
+                            if (secondOf(silence.fromMillis()) < query.toSecond()) {
+                                longest.merge(
+                                        silence.beginning(),
+                                        silence,
+                                        (a, b) -> a.toMillis() < b.toMillis() ? b : a);
+                            }
+                        });
+        List<Silence> found = new ArrayList<>(longest.values());
+        found.sort(Comparator.comparingLong(Silence::fromMillis));
+        int first = Math.max(0, found.size() - SILENCES_MAX);
+        if (first > 0) {
+            answer.cutBefore(secondOf(found.get(first).fromMillis()));
+        }
+        found.subList(first, found.size()).forEach(answer::add);
+        return missed;
+    }
+}

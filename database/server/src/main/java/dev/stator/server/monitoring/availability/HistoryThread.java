@@ -1,0 +1,200 @@
+package dev.stator.server.monitoring.availability;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.availability.HistoryQuery;
+import dev.stator.protocol.availability.NodeHistory;
+import dev.stator.protocol.availability.Silence;
+import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.FileDisk;
+import dev.stator.storageengine.disk.MemoryDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the {@link History} each second and answers queries, on a thread that may wait for disks.
+ */
+final class HistoryThread implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryThread.class);
+    private static final long TICK_MILLIS = 1_000;
+    private static final long BYTES_MAX = 1L << 30;
+    private static final long MEMORY_BYTES_MAX = 8L << 20;
+    private static final int QUERIES_MAX = 16;
+
+    /** The answer has to reach the router within its patience of two seconds. */
+    private static final long READ_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_200);
+
+    /** A node counts as unheard after about a lease, which a tick notices half a tick later. */
+    private static final long NOTICED_AFTER_MILLIS = 1_700;
+
+    /** A death or a freeze is an alarm for so long after its end. */
+    private static final long FAULT_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
+    private static final Duration STOP_TIME_MAX = Duration.ofSeconds(2);
+    private static final AdminResponse BUSY =
+            new AdminResponse.Failed(
+                    new ApiError.ServiceUnavailable("The node is busy reading its history"));
+
+    private final String node;
+    private final Measures measures;
+    private final BlockingQueue<Consumer<History>> queries = new ArrayBlockingQueue<>(QUERIES_MAX);
+    private final Map<String, Long> unheardSinceMillis = new HashMap<>();
+    private volatile Optional<Thread> thread = Optional.empty();
+    private volatile boolean isClosed;
+    private volatile Optional<IOException> openFailure = Optional.empty();
+    private volatile Optional<IOException> writeFailure = Optional.empty();
+    private volatile Optional<Silence> lastFault = Optional.empty();
+
+    HistoryThread(String node, Measures measures) {
+        this.node = node;
+        this.measures = measures;
+    }
+
+    void start(Watch.Place place) {
+        long nowMillis = System.currentTimeMillis();
+        thread =
+                Optional.of(
+                        Thread.ofPlatform()
+                                .daemon()
+                                .name("history")
+                                .start(() -> run(place, nowMillis)));
+    }
+
+    private void run(Watch.Place place, long startMillis) {
+        History.Run run = new History.Run(place.incarnation(), place.mayFollowOlder());
+        if (place.directory().isPresent()) {
+            Path directory = place.directory().get();
+            try (Disk disk = FileDisk.open(directory)) {
+                serve(new History(disk, run, BYTES_MAX, startMillis), place, startMillis);
+                return;
+            } catch (IOException e) {
+                openFailure = Optional.of(e);
+            }
+        }
+        try {
+            History history = new History(new MemoryDisk(), run, MEMORY_BYTES_MAX, startMillis);
+            serve(history, place, startMillis);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a disk in memory has failed", e);
+        }
+    }
+
+    private void serve(History history, Watch.Place place, long startMillis) {
+        boolean isLast = false;
+        while (!isLast) {
+            Consumer<History> query = next();
+            isLast = isClosed;
+            try {
+                long nowMillis = System.currentTimeMillis();
+                history.tick(measures, nowMillis);
+                lastFault = history.lastFault();
+                writeFailure = history.failure();
+                List<String> unheard = place.unheard().get();
+                unheardSinceMillis.keySet().retainAll(unheard);
+                long sinceMillis = Math.max(startMillis, nowMillis - NOTICED_AFTER_MILLIS);
+                unheard.forEach(other -> unheardSinceMillis.putIfAbsent(other, sinceMillis));
+                query.accept(history);
+            } catch (RuntimeException bug) {
+                LOG.error("a step of the history of availability failed", bug);
+            }
+        }
+        history.stop(System.currentTimeMillis());
+    }
+
+    /** Waits for a query, but no longer than a tick. */
+    private Consumer<History> next() {
+        try {
+            Consumer<History> query = queries.poll(TICK_MILLIS, TimeUnit.MILLISECONDS);
+            return query == null ? _ -> {} : query;
+        } catch (InterruptedException _) {
+            isClosed = true;
+            return _ -> {};
+        }
+    }
+
+    /** Answers a query, on the thread of the history. Any thread may call it. */
+    void ask(HistoryQuery query, Consumer<AdminResponse> reply) {
+        long deadlineNanos = System.nanoTime() + READ_NANOS_MAX;
+        boolean isTaken =
+                queries.offer(history -> {
+                    NodeHistory answer =
+                            history.read(query, node, () -> System.nanoTime() - deadlineNanos < 0);
+                    unheardSinceMillis.forEach(answer::hasNotHeard);
+                    long nowMillis = System.currentTimeMillis();
+                    long servedMillis = measures.servedUntilMillis(nowMillis);
+                    if (servedMillis < nowMillis) {
+                        answer.add(new Silence(servedMillis, nowMillis, Silence.Cause.FROZEN));
+                    }
+                    reply.accept(new AdminResponse.History(answer.encode()));
+                });
+        if (!isTaken) {
+            reply.accept(BUSY);
+        }
+    }
+
+    /** Returns a recent death or freeze of this process, which could raise no alarm meanwhile. */
+    List<Condition> faults() {
+        return lastFault
+                .filter(fault ->
+                        Math.abs(System.currentTimeMillis() - fault.toMillis()) < FAULT_MILLIS)
+                .map(fault ->
+                        new Condition(
+                                AlarmKind.NODE_WAS_SILENT,
+                                "",
+                                "the node gave no answers for %d s from %s: %s"
+                                        .formatted(
+                                                TimeUnit.MILLISECONDS.toSeconds(
+                                                        fault.toMillis() - fault.fromMillis()),
+                                                Instant.ofEpochMilli(fault.fromMillis())
+                                                        .truncatedTo(ChronoUnit.SECONDS),
+                                                fault.cause() == Silence.Cause.DIED
+                                                        ? "it was killed, or its machine failed"
+                                                        : "it was frozen")))
+                .stream()
+                .toList();
+    }
+
+    List<Condition> conditions() {
+        return openFailure
+                .or(() -> writeFailure)
+                .map(cause ->
+                        new Condition(
+                                AlarmKind.HISTORY_NOT_WRITTEN,
+                                "",
+                                "the history of availability is only in memory: "
+                                        + StartFailures.describe(cause)))
+                .stream()
+                .toList();
+    }
+
+    /** Writes the last counts, and records that the process has stopped in good order. */
+    @Override
+    public void close() {
+        isClosed = true;
+        var _ = queries.offer(_ -> {}); // A full queue wakes the thread as well.
+        try {
+            if (thread.isPresent() && !thread.get().join(STOP_TIME_MAX)) {
+                LOG.warn("the disk has not taken the end of the history of availability in time");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package dev.stator.server.monitoring.availability;
+
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.protocol.availability.Counts;
+import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Subject;
+import dev.stator.protocol.availability.SubjectCounts;
+import dev.stator.router.metering.RequestOutcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the requests of one event loop, which owns it. Counting takes no lock, and allocates only
+ * for the first request of a table. The loop hands its counts over at each tick. A tick that comes
+ * late shows that the loop was frozen.
+ */
+public final class LoopCounts {
+    public static final long TICK_MILLIS = 250;
+
+    /** A shorter pause shows in the latencies only. */
+    static final long FROZEN_MILLIS_MIN = 1_500;
+
+    /** A table is forgotten once it has had no request between two sweeps. */
+    private static final long SWEEP_TICKS = TimeUnit.MINUTES.toMillis(5) / TICK_MILLIS;
+
+    private static final class Slot {
+        private final Subject subject;
+        private final Counts counts = new Counts();
+        private boolean isUsed;
+
+        Slot(Subject subject) {
+            this.subject = subject;
+        }
+    }
+
+    private final Slot service = new Slot(Subject.SERVICE);
+    private final Slot others = new Slot(Subject.Kind.TABLE.others());
+
+    /** The tables by account and name. */
+    private final Map<String, Map<String, Slot>> accounts = new HashMap<>();
+
+    private int tables;
+
+    /** The slots that have counts to hand over. */
+    private final List<Slot> counted = new ArrayList<>();
+
+    private long ticks;
+    private long tickMillis = Long.MAX_VALUE;
+
+    private @Nullable LoopCounts ofAccounts;
+
+    /** Returns the counts of the failures that raise no alarm of the service or of a table. */
+    public LoopCounts ofAccounts() {
+        if (ofAccounts == null) {
+            ofAccounts = new LoopCounts();
+        }
+        return ofAccounts;
+    }
+
+    public void countForService(Access access, RequestOutcome outcome, long nanos) {
+        count(service, access, outcome, nanos);
+    }
+
+    public void countForTable(
+            String account, String table, Access access, RequestOutcome outcome, long nanos) {
+        Map<String, Slot> ofAccount = accounts.get(account);
+        Slot known = ofAccount == null ? null : ofAccount.get(table);
+        count(orNew(known, account, table), access, outcome, nanos);
+    }
+
+    private Slot orNew(@Nullable Slot known, String account, String table) {
+        if (known != null) {
+            return known;
+        }
+        if (tables >= SubjectCounts.SUBJECTS_MAX || table.length() > Subject.NAME_LENGTH_MAX) {
+            return others;
+        }
+        Slot slot = new Slot(Subject.table(account, table));
+        accounts.computeIfAbsent(account, _ -> new HashMap<>()).put(table, slot);
+        tables++;
+        return slot;
+    }
+
+    private void count(Slot slot, Access access, RequestOutcome outcome, long nanos) {
+        if (slot.counts.requests() == 0) {
+            counted.add(slot);
+        }
+        slot.counts
+                .of(access)
+                .add(
+                        1,
+                        outcome == RequestOutcome.FAILED ? 1 : 0,
+                        outcome == RequestOutcome.THROTTLED ? 1 : 0,
+                        nanos);
+    }
+
+    /** Hands the counts over. The loop calls it every {@link #TICK_MILLIS}. */
+    public void tick(Measures measures, long nowMillis) {
+        if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
+            measures.add(new Silence(tickMillis, nowMillis, Silence.Cause.FROZEN));
+        }
+        tickMillis = nowMillis;
+        measures.ticked(this, nowMillis);
+        handOver((subject, counts) -> measures.add(subject, counts, nowMillis));
+        ofAccounts()
+                .handOver((subject, counts) -> measures.addOfAccount(subject, counts, nowMillis));
+    }
+
+    private void handOver(BiConsumer<Subject, Counts> taker) {
+        for (Slot slot : counted) {
+            taker.accept(slot.subject, slot.counts);
+            slot.counts.clear();
+            slot.isUsed = true;
+        }
+        counted.clear();
+        if (++ticks % SWEEP_TICKS == 0) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        tables = 0;
+        for (Map<String, Slot> ofAccount : accounts.values()) {
+            ofAccount.values().removeIf(slot -> !slot.isUsed);
+            ofAccount.values().forEach(slot -> slot.isUsed = false);
+            tables += ofAccount.size();
+        }
+        accounts.values().removeIf(Map::isEmpty);
+    }
+}

@@ -1,0 +1,146 @@
+package dev.stator.server.monitoring.availability;
+
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.protocol.availability.Counts;
+import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Subject;
+import dev.stator.protocol.availability.SubjectCounts;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Collects what the event loops and the clients of a process have counted, until the history and
+ * the alarms take it. Any thread may call it; nobody waits for a disk while holding its lock.
+ */
+public final class Measures {
+    /** Further applications of an account are counted together, until the day ends. */
+    static final int APPLICATIONS_OF_ACCOUNT_MAX = 100;
+
+    /** While the history is held up, counts beyond this bound join the latest sample. */
+    private static final int WAITING_SUBJECTS_MAX = 10_000;
+
+    /** Beyond this bound, a silence lengthens the latest one. */
+    private static final int WAITING_SILENCES_MAX = 100;
+
+    /** What the history has not taken yet. */
+    record Batch(List<Sample> samples, List<Silence> silences) {
+        Batch() {
+            this(new ArrayList<>(), new ArrayList<>());
+        }
+    }
+
+    private Batch forHistory = new Batch();
+    private int waitingSubjects;
+    private Sample forAlarms = new Sample(0);
+    private final Map<Subject.Kind, Counts> totals = new EnumMap<>(Subject.Kind.class);
+    private final Map<String, Set<String>> applications = new HashMap<>();
+    private long applicationsDay;
+    private final Map<LoopCounts, Long> tickMillis = new HashMap<>();
+
+    /** Counts requests of an application, which each took the given time. */
+    public void report(Subject subject, Access access, long requests, long failed, long nanosEach) {
+        if (failed < 0 || failed > requests) {
+            throw new IllegalArgumentException(failed + " failed of " + requests + " requests");
+        }
+        if (requests > 0) {
+            Counts counts = new Counts();
+            counts.of(access).add(requests, failed, 0, nanosEach);
+            long nowMillis = System.currentTimeMillis();
+            add(withinBound(subject, nowMillis), counts, nowMillis);
+        }
+    }
+
+    private synchronized Subject withinBound(Subject subject, long nowMillis) {
+        if (subject.kind() != Subject.Kind.APPLICATION) {
+            return subject;
+        }
+        long day = TimeUnit.MILLISECONDS.toDays(nowMillis);
+        if (day != applicationsDay || applications.size() > SubjectCounts.SUBJECTS_MAX) {
+            applications.clear();
+            applicationsDay = day;
+        }
+        Set<String> names = applications.computeIfAbsent(subject.account(), _ -> new HashSet<>());
+        if (names.size() < APPLICATIONS_OF_ACCOUNT_MAX) {
+            names.add(subject.name());
+        }
+        return names.contains(subject.name())
+                ? subject
+                : Subject.application(subject.account(), subject.kind().others().name());
+    }
+
+    public synchronized void add(Subject subject, Counts counts, long nowMillis) {
+        forAlarms.add(subject, counts);
+        record(subject, counts, nowMillis);
+    }
+
+    /** The history has these failures like others, and the alarms have them by account. */
+    synchronized void addOfAccount(Subject subject, Counts counts, long nowMillis) {
+        if (subject.isAccount()) {
+            forAlarms.add(subject, counts);
+        } else {
+            record(subject, counts, nowMillis);
+        }
+    }
+
+    /** Takes counts that raise no alarm. */
+    public synchronized void record(Subject subject, Counts counts, long nowMillis) {
+        long second = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
+        List<Sample> samples = forHistory.samples();
+        if (samples.isEmpty()) {
+            samples.add(new Sample(second));
+        } else if (samples.getLast().second() != second && waitingSubjects < WAITING_SUBJECTS_MAX) {
+            waitingSubjects += samples.getLast().subjects();
+            samples.add(new Sample(second));
+        }
+        samples.getLast().add(subject, counts);
+        totals.computeIfAbsent(subject.kind(), _ -> new Counts()).add(counts);
+    }
+
+    /** Takes a silence, or the longer form of one that lasts. */
+    public synchronized void add(Silence silence) {
+        List<Silence> silences = forHistory.silences();
+        silences.removeIf(known -> known.beginning().equals(silence.beginning()));
+        if (silences.size() < WAITING_SILENCES_MAX) {
+            silences.add(silence);
+        } else {
+            long fromMillis = silences.removeLast().fromMillis();
+            silences.add(silence.between(fromMillis, silence.toMillis()));
+        }
+    }
+
+    synchronized void ticked(LoopCounts loop, long nowMillis) {
+        tickMillis.put(loop, nowMillis);
+    }
+
+    /** Returns the present, or since when an event loop is frozen. */
+    synchronized long servedUntilMillis(long nowMillis) {
+        long oldest = tickMillis.values().stream().min(Long::compare).orElse(nowMillis);
+        return nowMillis - oldest < LoopCounts.FROZEN_MILLIS_MIN ? nowMillis : oldest;
+    }
+
+    synchronized Batch takeForHistory() {
+        Batch taken = forHistory;
+        forHistory = new Batch();
+        waitingSubjects = 0;
+        return taken;
+    }
+
+    synchronized Sample takeForAlarms() {
+        Sample taken = forAlarms;
+        forAlarms = new Sample(0);
+        return taken;
+    }
+
+    /** Returns all that was counted for a kind since the process started. */
+    public synchronized Counts total(Subject.Kind kind) {
+        Counts copy = new Counts();
+        copy.add(totals.getOrDefault(kind, new Counts()));
+        return copy;
+    }
+}

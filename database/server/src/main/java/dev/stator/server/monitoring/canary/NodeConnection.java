@@ -1,0 +1,46 @@
+package dev.stator.server.monitoring.canary;
+
+import dev.stator.interchange.canary.Connection;
+import dev.stator.protocol.messages.CanaryMessage.Entrance;
+import dev.stator.server.network.outbound.ClientConnection;
+import dev.stator.server.security.signature.CanaryKey;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A round's connection to the port where a node listens for clients. Owned by one thread. */
+final class NodeConnection implements Connection, AutoCloseable {
+    /** Above every page of the API. */
+    private static final int ANSWER_BYTES_MAX = 10_000_000;
+
+    private final ClientConnection connection;
+    private final CanaryKey.Signer signer;
+
+    NodeConnection(Entrance entrance) {
+        URI url = URI.create(entrance.url());
+        connection =
+                new ClientConnection(
+                        url,
+                        ClientConnection.Route.OWN_NODE,
+                        Duration.ofSeconds(TIMEOUT_SECONDS),
+                        ANSWER_BYTES_MAX);
+        signer = new CanaryKey(entrance.secret()).signerFor(url.getRawAuthority());
+    }
+
+    @Override
+    public Reply call(String target, byte[] body) throws IOException {
+        Map<String, String> headers =
+                new LinkedHashMap<>(signer.headers(target, body, Instant.now()));
+        headers.put("Content-Type", "application/x-amz-json-1.0");
+        ClientConnection.Answer answer = connection.post(headers, body);
+        return new Reply(answer.status(), answer.body());
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.stator.server.monitoring.canary;
+
+import dev.stator.protocol.canary.CanaryRole;
+import dev.stator.protocol.canary.CanaryRole.Target;
+import dev.stator.protocol.canary.CanaryTiming;
+import dev.stator.protocol.canary.Probe;
+import dev.stator.protocol.canary.Withdrawal;
+import dev.stator.protocol.messages.CanaryMessage;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.replication.NodeId;
+import dev.stator.server.network.transport.Transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ObjLongConsumer;
+
+/** Gives the pure role its clock, and a lock. Nothing waits or sends while it holds the lock. */
+final class SharedRole {
+    private final CanaryTiming timing;
+    private final Transport transport;
+    private final List<Envelope> outgoing = new ArrayList<>();
+    private final CanaryRole role;
+
+    SharedRole(NodeId self, CanaryTiming timing, Transport transport) {
+        this.timing = timing;
+        this.transport = transport;
+        long run = ThreadLocalRandom.current().nextLong();
+        role = new CanaryRole(self, run, timing, outgoing::add, System.nanoTime());
+    }
+
+    CanaryTiming timing() {
+        return timing;
+    }
+
+    /** Runs a step of the role at the present time, and sends what it has to say. */
+    private void step(ObjLongConsumer<CanaryRole> step) {
+        List<Envelope> told;
+        synchronized (this) {
+            step.accept(role, System.nanoTime());
+            told = List.copyOf(outgoing);
+            outgoing.clear();
+        }
+        told.forEach(transport::send);
+    }
+
+    void know(List<ClusterNode> nodes) {
+        step((own, nowNanos) -> own.know(nodes, nowNanos));
+    }
+
+    void receive(NodeId from, CanaryMessage message) {
+        step((own, nowNanos) -> own.receive(from, message, nowNanos));
+    }
+
+    void tick() {
+        step(CanaryRole::onTick);
+    }
+
+    void close() {
+        step(CanaryRole::close);
+    }
+
+    synchronized void open(CanaryMessage.Entrance entrance, boolean byOthers) {
+        role.open(entrance, byOthers);
+    }
+
+    synchronized void onProbe(NodeId node, Probe probe) {
+        role.onProbe(node, probe);
+    }
+
+    synchronized List<Target> targets() {
+        return role.targets(System.nanoTime());
+    }
+
+    Optional<Target> target(NodeId node) {
+        return targets().stream().filter(target -> target.node().node().equals(node)).findAny();
+    }
+
+    synchronized long probeNanos() {
+        return role.probeNanos();
+    }
+
+    synchronized Optional<Withdrawal> withdrawal() {
+        return role.withdrawal(System.nanoTime());
+    }
+}

@@ -1,0 +1,118 @@
+package dev.stator.server.monitoring.metrics;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.router.metering.RequestOutcome;
+import dev.stator.router.routing.Overload;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * Counts the requests that one event loop answers, by how long they took. Only that loop writes, so
+ * an answer costs two plain additions; anybody may read.
+ */
+public final class RequestMeter {
+    /**
+     * The first bucket is for what took no longer than 2^16 ns; each one after it is twice as wide.
+     */
+    private static final int FIRST_BUCKET_BITS = 16;
+
+    /** The last one has no bound; the one before ends at 17 s. */
+    private static final int BUCKETS = 20;
+
+    private static final int SUM_NANOS = BUCKETS;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** All there may be: nothing is added later, so anybody may look things up. */
+    private final Map<Operation, Map<RequestOutcome, AtomicLongArray>> counts =
+            new EnumMap<>(Operation.class);
+
+    private final Map<Overload, AtomicLong> refusals = new EnumMap<>(Overload.class);
+
+    public RequestMeter() {
+        for (Overload cause : Overload.values()) {
+            refusals.put(cause, new AtomicLong());
+        }
+        for (Operation operation : Operation.values()) {
+            Map<RequestOutcome, AtomicLongArray> ofOperation = new EnumMap<>(RequestOutcome.class);
+            for (RequestOutcome outcome : RequestOutcome.values()) {
+                ofOperation.put(outcome, new AtomicLongArray(BUCKETS + 1));
+            }
+            counts.put(operation, ofOperation);
+        }
+    }
+
+    private AtomicLongArray counts(Operation operation, RequestOutcome outcome) {
+        return Objects.requireNonNull(Objects.requireNonNull(counts.get(operation)).get(outcome));
+    }
+
+    /** By the owning loop. */
+    public void record(Operation operation, RequestOutcome outcome, long nanos) {
+        AtomicLongArray ofKind = counts(operation, outcome);
+        add(ofKind, bucket(nanos), 1);
+        add(ofKind, SUM_NANOS, nanos);
+    }
+
+    /** Counts a request that was refused under load. */
+    public void refused(Overload cause) {
+        Objects.requireNonNull(refusals.get(cause)).incrementAndGet();
+    }
+
+    public long refusals(Overload cause) {
+        return Objects.requireNonNull(refusals.get(cause)).get();
+    }
+
+    private static void add(AtomicLongArray counts, int at, long what) {
+        counts.setOpaque(at, counts.getPlain(at) + what);
+    }
+
+    private static int bucket(long nanos) {
+        long above = Math.max(nanos - 1, 0) >>> FIRST_BUCKET_BITS;
+        return Math.min(Long.SIZE - Long.numberOfLeadingZeros(above), BUCKETS - 1);
+    }
+
+    /** What all loops have counted together. */
+    public static void addTo(Scrape all, List<RequestMeter> meters) {
+        for (Operation operation : Operation.values()) {
+            for (RequestOutcome outcome : RequestOutcome.values()) {
+                long[] sum = sum(meters, operation, outcome);
+                if (sum[SUM_NANOS] > 0) {
+                    all.addHistogram(
+                            Metric.REQUEST_DURATION_SECONDS,
+                            buckets(sum),
+                            sum[SUM_NANOS] / NANOS_PER_SECOND,
+                            operation.wireName(),
+                            Scrape.word(outcome));
+                }
+            }
+        }
+    }
+
+    private static long[] sum(
+            List<RequestMeter> meters, Operation operation, RequestOutcome outcome) {
+        long[] sum = new long[BUCKETS + 1];
+        for (RequestMeter meter : meters) {
+            AtomicLongArray counted = meter.counts(operation, outcome);
+            for (int i = 0; i < sum.length; i++) {
+                sum[i] += counted.getOpaque(i);
+            }
+        }
+        return sum;
+    }
+
+    private static ClassicHistogramBuckets buckets(long[] counts) {
+        ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
+        for (int i = 0; i < BUCKETS; i++) {
+            double bound =
+                    i == BUCKETS - 1
+                            ? Double.POSITIVE_INFINITY
+                            : (1L << (FIRST_BUCKET_BITS + i)) / NANOS_PER_SECOND;
+            buckets.bucket(bound, counts[i]);
+        }
+        return buckets.build();
+    }
+}

@@ -1,0 +1,81 @@
+package dev.stator.server.network.rpc;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts connections whose other end did not prove to be a node of the cluster, and logs some of
+ * them: strangers must not fill the disk. Used by any thread.
+ */
+final class RefusedConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(RefusedConnections.class);
+    private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Different ones in a period; the next line tells how many went unsaid. */
+    static final int LINES_MAX = 10;
+
+    private final LongSupplier nanoClock;
+    private final AtomicLong count = new AtomicLong();
+    private long periodStart;
+    private final Set<String> said = new HashSet<>();
+    private long unsaid;
+
+    RefusedConnections() {
+        this(System::nanoTime);
+    }
+
+    RefusedConnections(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+        this.periodStart = nanoClock.getAsLong();
+    }
+
+    /** The connection is refused. */
+    void add(SocketAddress other, String reason) {
+        count();
+        say(other, reason);
+    }
+
+    /** One that is refused is told of elsewhere. */
+    void count() {
+        count.incrementAndGet();
+    }
+
+    void say(SocketAddress other, String reason) {
+        String line = line(other, reason);
+        if (!line.isEmpty()) {
+            LOG.warn("{}", line);
+        }
+    }
+
+    /** Empty where enough was said. */
+    synchronized String line(SocketAddress other, String reason) {
+        long now = nanoClock.getAsLong();
+        if (now - periodStart >= PERIOD_NANOS) {
+            periodStart = now;
+            said.clear();
+        }
+        String host =
+                other instanceof InetSocketAddress inet
+                        ? inet.getHostString()
+                        : String.valueOf(other);
+        String line = "no connection with " + host + ": " + reason;
+        if (said.size() == LINES_MAX || !said.add(line)) {
+            unsaid++;
+            return "";
+        }
+        String others = unsaid == 0 ? "" : " (" + unsaid + " more since the last such line)";
+        unsaid = 0;
+        return line + others;
+    }
+
+    long total() {
+        return count.get();
+    }
+}

@@ -1,0 +1,26 @@
+package dev.stator.server.network.transport;
+
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
+
+/** Makes the threads that serve sockets, of clients or of other nodes. */
+public final class SocketThreads extends DefaultThreadFactory {
+    /** For an expression of 4 KiB that is nothing but parentheses, read by recursion. */
+    private static final long STACK_BYTES = 8L << 20;
+
+    private SocketThreads(String name) {
+        super(name);
+    }
+
+    /** So many threads, with the fastest {@link SocketTransport} that this system has. */
+    public static MultiThreadIoEventLoopGroup start(String name, int count) {
+        return new MultiThreadIoEventLoopGroup(
+                count, new SocketThreads(name), SocketTransport.best().ioHandler());
+    }
+
+    @Override
+    protected Thread newThread(Runnable task, String name) {
+        return new FastThreadLocalThread(threadGroup, task, name, STACK_BYTES);
+    }
+}

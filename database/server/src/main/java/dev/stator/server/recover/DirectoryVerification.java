@@ -1,0 +1,46 @@
+package dev.stator.server.recover;
+
+import dev.stator.server.startup.launch.StartException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Reads all of the directories of stopped nodes, and reports what a recovery would give. */
+public final class DirectoryVerification {
+    private DirectoryVerification() {}
+
+    /** Returns whether no file is damaged. A sound node may well lack partitions of its cluster. */
+    public static boolean run(
+            List<Path> directories, VerifyState.Choice choice, Report report, Progress progress)
+            throws StartException, IOException {
+        try (StoppedNodes nodes = StoppedNodes.open(directories, progress);
+                VerifyState state =
+                        VerifyState.open(
+                                choice,
+                                nameOf(nodes),
+                                nodes.fingerprint(),
+                                directories,
+                                progress::note)) {
+            for (StoppedNode node : nodes.all()) {
+                progress.begin("reading the store of " + node.path());
+                node.checkStore(state, progress);
+            }
+            FoundTables tables = new FoundTables(nodes, progress);
+            report.add(nodes, tables);
+            for (FoundTable table : tables.all()) {
+                report.add(tables.check(table, state, progress));
+            }
+            state.finish();
+        }
+        report.finish(report.hasDamage() ? "damaged; restorable are" : "intact; restorable are");
+        return !report.hasDamage();
+    }
+
+    private static String nameOf(StoppedNodes nodes) throws IOException {
+        StringBuilder name = new StringBuilder();
+        for (StoppedNode node : nodes.all()) {
+            name.append(node.path().toRealPath()).append('\n');
+        }
+        return name.toString();
+    }
+}

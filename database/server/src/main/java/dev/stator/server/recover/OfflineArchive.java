@@ -1,0 +1,141 @@
+package dev.stator.server.recover;
+
+import dev.stator.archive.old.Inventory;
+import dev.stator.archive.old.OldArchive;
+import dev.stator.archive.old.OtherFolders;
+import dev.stator.archive.old.Place;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldBackup;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.protocol.archive.Backup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** An archive that a command reads without its cluster, which may be running. Calls block. */
+public final class OfflineArchive implements AutoCloseable {
+    public static final long MEMORY_BYTES = 64 << 20;
+
+    private final Place.Opener places;
+    private final Origin origin;
+    private final Progress progress;
+    private final OldArchive archive;
+
+    /** Is present once every object is to be checked. */
+    private Optional<VerifyState> check = Optional.empty();
+
+    /**
+     * Where the archive lies.
+     *
+     * @param directories its directory, unless it is in a bucket
+     * @param subject is the same whenever a command names this archive
+     */
+    public record Origin(Place place, OldEpoch old, List<Path> directories, String subject) {}
+
+    /** It is repeated with the next view for as long as it meets bad objects that are new. */
+    public interface Read<T> {
+        T of(OldArchive.View view) throws IOException;
+    }
+
+    public OfflineArchive(Place.Opener places, Origin origin, Progress progress) {
+        this.places = places;
+        this.origin = origin;
+        this.progress = progress;
+        this.archive = new OldArchive(origin.place(), origin.old(), MEMORY_BYTES);
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    /** Has the next reads check every object that the state does not know to be sound. */
+    public void checkAll(VerifyState state) {
+        check = Optional.of(state);
+        archive.resumeCheck(state::isSound, state::noteSound);
+        archive.readAgain(true);
+    }
+
+    public <T> T read(Read<T> read) throws IOException {
+        return read(archive, read);
+    }
+
+    /** Reads this epoch or another. */
+    public <T> T read(OldEpoch where, Read<T> read) throws IOException {
+        if (where.equals(origin.old())) {
+            return read(read);
+        }
+        try (OldArchive other = new OldArchive(places.open(where.place()), where, MEMORY_BYTES)) {
+            other.readAgain(check.isPresent());
+            return read(other, read);
+        }
+    }
+
+    private <T> T read(OldArchive from, Read<T> read) throws IOException {
+        while (true) {
+            while (!from.isCurrent()) {
+                from.step(nowMicros());
+                progress.show(from::progress);
+            }
+            try {
+                return read.of(from.view().orElseThrow());
+            } catch (IOException e) {
+                if (!from.met(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static long nowMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+    }
+
+    /** Returns an inventory that knows what the other epochs have. */
+    public Inventory inventoryOf(OldArchive.View view) throws IOException {
+        try (OtherFolders others =
+                new OtherFolders(
+                        new Inventory(view, MEMORY_BYTES, Map.of()).orders(List.of()),
+                        places,
+                        view.old().cluster(),
+                        MEMORY_BYTES,
+                        OfflineArchive::nowMicros)) {
+            others.resumeCheck(
+                    name -> check.isEmpty() || check.get().isSound(name),
+                    name -> check.ifPresent(state -> state.noteSound(name)));
+            while (others.step()) {
+                progress.show(others::progress);
+            }
+            return new Inventory(view, MEMORY_BYTES, others.results());
+        }
+    }
+
+    /** Returns the backups of a name or an ARN, and fails if there is none. */
+    public List<OldBackup> backupsNamed(String wanted) throws IOException {
+        List<OldBackup> chosen =
+                read(view -> inventoryOf(view).backups()).stream()
+                        .filter(old -> isNamed(old.backup(), wanted))
+                        .toList();
+        if (chosen.isEmpty()) {
+            throw new IOException(
+                    "the archive has no backup '"
+                            + wanted
+                            + "'. 'stator verify --archive' without --backup lists them");
+        }
+        return chosen;
+    }
+
+    private static boolean isNamed(Backup backup, String wanted) {
+        Backup.Key key = backup.key();
+        return backup.name().equals(wanted)
+                || wanted.endsWith(
+                        ":%s:table/%s/backup/%s"
+                                .formatted(key.accountId(), key.tableName(), key.id()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        archive.close();
+    }
+}

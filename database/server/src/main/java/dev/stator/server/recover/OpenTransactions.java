@@ -1,0 +1,276 @@
+package dev.stator.server.recover;
+
+import dev.stator.interchange.json.JsonWriter;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.items.TransactionId;
+import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
+import dev.stator.replication.LogEntry;
+import dev.stator.router.transactions.LedgerRecord;
+import dev.stator.router.transactions.LedgerRecord.Participant;
+import dev.stator.storageengine.store.ReadOnlyStore;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * Ends the transactions that were under way, as the cluster would have, and finds torn ones.
+ *
+ * <p>A prepared change is applied if the ledger says that its transaction was committed, or if
+ * another item of the transaction has its timestamp. Otherwise it is left out. A committed
+ * transaction is torn if one of its items is older than it and not prepared: that item's log ends
+ * too early. This is checked for the transactions near the ends of the logs.
+ */
+final class OpenTransactions {
+    /** So many entries at the end of each log are searched for finished transactions. */
+    private static final int RECENT_ENTRIES = 4_096;
+
+    /** Of those transactions, the latest so many are checked. */
+    private static final int RECENT_MAX = 20_000;
+
+    private static final Comparator<Participant> BY_KEY =
+            Comparator.comparingLong((Participant it) -> it.table().value())
+                    .thenComparing(Participant::key);
+
+    private final Map<TableId, FoundTable> tables = new LinkedHashMap<>();
+    private final Map<Piece, Long> maxDeleteMicros = new HashMap<>();
+    private final SortedMap<TransactionId, Transaction> transactions = new TreeMap<>();
+    private final Overlay committed = new Overlay(ReadOnlyStore.ALL_KEYS, Long.MAX_VALUE);
+    private final Map<TableId, List<Finding>> findings = new HashMap<>();
+
+    /** The timestamps of the items that are not prepared; an absent item has none. */
+    private final Map<Participant, Long> itemMicros = new HashMap<>();
+
+    private static final class Transaction {
+        private final TransactionMark mark;
+        private final SortedMap<Participant, Command.Prepared> prepared = new TreeMap<>(BY_KEY);
+        private Optional<LedgerRecord> record = Optional.empty();
+
+        Transaction(TransactionMark mark) {
+            this.mark = mark;
+        }
+
+        boolean is(LedgerRecord.State state) {
+            return record.filter(it -> it.state() == state).isPresent();
+        }
+
+        List<Participant> unprepared() {
+            return record.map(LedgerRecord::items).orElse(List.of()).stream()
+                    .filter(item -> !prepared.containsKey(item))
+                    .toList();
+        }
+    }
+
+    /**
+     * @param ledger its pieces; none if the directories know no ledger
+     */
+    OpenTransactions(List<FoundTable> all, List<Piece> ledger, Progress progress)
+            throws IOException {
+        progress.begin("looking for open transactions");
+        all.forEach(table -> tables.put(table.id(), table));
+        List<Piece> pieces = all.stream().flatMap(table -> table.pieces().stream()).toList();
+        for (Piece piece : pieces) {
+            addPrepared(piece);
+            progress.now(Double.NaN, transactions.size());
+        }
+        if (!ledger.isEmpty() && !pieces.stream().allMatch(Piece::isExact)) {
+            addRecent(pieces);
+        }
+        if (transactions.isEmpty()) {
+            return;
+        }
+        TableItems records = new TableItems(ledger);
+        records.read((_, item) -> addRecord(item), progress);
+        boolean isLedgerExact =
+                !ledger.isEmpty()
+                        && ledger.stream().allMatch(Piece::isExact)
+                        && records.findings().stream().noneMatch(Finding::isLoss);
+        readTimestamps();
+        transactions.values().forEach(transaction -> end(transaction, isLedgerExact));
+    }
+
+    /** Returns the prepared changes of committed transactions. */
+    Overlay committed() {
+        return committed;
+    }
+
+    List<Finding> findingsOf(TableId table) {
+        return findings.getOrDefault(table, List.of());
+    }
+
+    private void addPrepared(Piece piece) throws IOException {
+        TableId table = new TableId(piece.tableId());
+        PreparedWrites writes = PreparedWrites.of(piece);
+        maxDeleteMicros.put(piece, writes.maxDeleteMicros());
+        writes.byKey()
+                .forEach((key, it) -> of(it.mark()).prepared.put(new Participant(table, key), it));
+        if (!writes.isWhole()) {
+            long group = piece.owner().orElseThrow().origin().group().value();
+            torn(
+                    table,
+                    "what transactions had prepared in partition %d is damaged".formatted(group));
+        }
+    }
+
+    private Transaction of(TransactionMark mark) {
+        return transactions.computeIfAbsent(mark.id(), _ -> new Transaction(mark));
+    }
+
+    private void addRecent(List<Piece> pieces) throws IOException {
+        NavigableSet<TransactionMark> recent =
+                new TreeSet<>(
+                        Comparator.comparingLong(TransactionMark::timestampMicros)
+                                .thenComparing(TransactionMark::id));
+        for (KnownGroup group : pieces.stream().flatMap(it -> it.owner().stream()).toList()) {
+            long lastLsn = group.log().lastLsn();
+            group.log()
+                    .read(
+                            lastLsn - RECENT_ENTRIES,
+                            lastLsn,
+                            it -> markIn(it).ifPresent(recent::add));
+            while (recent.size() > RECENT_MAX) {
+                recent.pollFirst();
+            }
+        }
+        recent.forEach(this::of);
+    }
+
+    private static Optional<TransactionMark> markIn(LogEntry entry) {
+        try {
+            return entry.kind() == LogEntry.Kind.COMMAND
+                            && CommandCodec.decode(entry.payload()) instanceof Command.Prepared it
+                    ? Optional.of(it.mark())
+                    : Optional.empty();
+        } catch (MalformedEncodingException e) {
+            return Optional.empty(); // The piece reports it if its items need the entry.
+        }
+    }
+
+    private void addRecord(Item item) {
+        LedgerRecord record = LedgerRecord.of(item);
+        Transaction transaction = transactions.get(record.attempt());
+        if (transaction != null) {
+            transaction.record = Optional.of(record);
+        }
+    }
+
+    private void readTimestamps() throws IOException {
+        SortedSet<Participant> wanted = new TreeSet<>(BY_KEY);
+        transactions.values().forEach(transaction -> wanted.addAll(transaction.unprepared()));
+        Map<Piece, PieceReader> reader = new HashMap<>();
+        for (Participant item : wanted) {
+            Optional<Piece> piece = pieceOf(item);
+            if (piece.isPresent()) {
+                reader.keySet().retainAll(List.of(piece.get()));
+                reader.computeIfAbsent(piece.get(), it -> new PieceReader(it, new Coverage()))
+                        .get(StoreKey.of(item.table().value(), item.key()))
+                        .ifPresent(value -> noteTimestamp(item, value));
+            }
+        }
+    }
+
+    private void noteTimestamp(Participant item, StoreValue value) {
+        try {
+            itemMicros.put(item, StoredItem.parse(value).timestampMicros());
+        } catch (MalformedEncodingException e) {
+            itemMicros.remove(item); // The table's reader reports the item.
+        }
+    }
+
+    private Optional<Piece> pieceOf(Participant item) {
+        return Optional.ofNullable(tables.get(item.table())).stream()
+                .flatMap(table -> table.pieces().stream())
+                .filter(piece -> piece.range().contains(item.key()))
+                .findFirst();
+    }
+
+    private void end(Transaction transaction, boolean isLedgerExact) {
+        long micros = transaction.mark.timestampMicros();
+        String name = "the transaction of " + Instant.ofEpochMilli(micros / 1_000);
+        if (transaction.is(LedgerRecord.State.CANCELED)) {
+            return;
+        }
+        if (transaction.is(LedgerRecord.State.COMMITTED)
+                || transaction.is(LedgerRecord.State.FINISHED)
+                || transaction.unprepared().stream()
+                        .anyMatch(item -> itemMicros.getOrDefault(item, 0L) == micros)) {
+            transaction.prepared.forEach(
+                    (item, it) -> it.change().ifPresent(change -> commit(item, change)));
+            transaction.unprepared().stream()
+                    .filter(item -> lacks(item, micros))
+                    .forEach(item -> torn(item, "lacks " + name + ", which was committed"));
+        } else if (!isLedgerExact) {
+            // If the record names all items and none has the change, nothing is torn.
+            Finding.Kind kind =
+                    transaction.record.isPresent() ? Finding.Kind.UNCONFIRMED : Finding.Kind.TORN;
+            transaction
+                    .prepared
+                    .keySet()
+                    .forEach(item ->
+                            add(item, kind, "is without " + name + ", whose outcome is unknown"));
+        }
+    }
+
+    private void commit(Participant item, Command.Change change) {
+        byte[] key = StoreKey.of(item.table().value(), item.key());
+        committed.add(
+                switch (change) {
+                    case Command.Change.Put put -> new StoreWrite.Put(key, put.item().value());
+                    case Command.Change.Delete _ -> new StoreWrite.Delete(key);
+                });
+    }
+
+    /** The latest delete of a partition stands for the timestamps of its absent items. */
+    private boolean lacks(Participant item, long micros) {
+        return pieceOf(item)
+                .filter(piece -> !piece.isExact())
+                .map(piece ->
+                        itemMicros.getOrDefault(item, maxDeleteMicros.getOrDefault(piece, 0L)))
+                .filter(found -> found < micros)
+                .isPresent();
+    }
+
+    private void torn(Participant item, String text) {
+        add(item, Finding.Kind.TORN, text);
+    }
+
+    private void torn(TableId table, String text) {
+        add(table, new Finding(Finding.Kind.TORN, text));
+    }
+
+    private void add(Participant item, Finding.Kind kind, String text) {
+        ByteArrayOutputStream key = new ByteArrayOutputStream();
+        try (JsonGenerator json = JsonWriter.to(key)) {
+            JsonWriter.write(new AttributeValue.L(item.key().values()), json);
+        }
+        String list = key.toString(StandardCharsets.UTF_8);
+        String values = list.substring(list.indexOf('['), list.length() - 1);
+        add(item.table(), new Finding(kind, "the item %s %s".formatted(values, text)));
+    }
+
+    private void add(TableId table, Finding finding) {
+        findings.computeIfAbsent(table, _ -> new ArrayList<>()).add(finding);
+    }
+}

@@ -1,0 +1,168 @@
+package dev.stator.server.recover;
+
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.storageengine.store.SoundRows;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * Reads the items of a piece in the order of their keys. It reads the furthest copy, and for each
+ * damaged range the next one. What no copy can give comes from the logs alone if these reach back
+ * to the first entry. Otherwise the range is missing, and it gets the rows that are left of it.
+ */
+final class PieceReader {
+    /** So many overlays are in memory at once: those of a copy and of the one that fills it. */
+    private static final int OVERLAYS_MAX = 2;
+
+    private static final long OVERLAY_BYTES_MAX =
+            Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 8);
+
+    private final Piece piece;
+    private final Coverage coverage;
+    private final long overlayBytes;
+
+    /** By source, the one that was used last at the end. */
+    private final SequencedMap<Integer, Overlay> overlays = new LinkedHashMap<>();
+
+    /** The ranges being read, the innermost first. All begin at the cursor. */
+    private final Deque<Range> open = new ArrayDeque<>();
+
+    private byte[] cursor;
+
+    /**
+     * @param source the index of a copy, or the number of copies where none is left
+     */
+    private record Range(int source, byte[] end) {}
+
+    PieceReader(Piece piece, Coverage coverage) {
+        this(piece, coverage, OVERLAY_BYTES_MAX);
+    }
+
+    PieceReader(Piece piece, Coverage coverage, long overlayBytes) {
+        this.piece = piece;
+        this.coverage = coverage;
+        this.overlayBytes = overlayBytes;
+        this.cursor = piece.storeKeys().from();
+        open.push(new Range(0, piece.storeKeys().to()));
+    }
+
+    /** Leaves out the keys below this one. It is called before anything is read. */
+    void skipTo(byte[] key) {
+        cursor = key;
+    }
+
+    /** Returns one item, and ends the reading in order. Ascending keys are the fastest. */
+    Optional<StoreValue> get(byte[] key) throws IOException {
+        cursor = key;
+        open.clear();
+        open.push(new Range(0, StoreRange.after(key)));
+        Optional<StoreValue> found = Optional.empty();
+        for (var page = next(); page.isPresent(); page = next()) {
+            if (!page.get().rows().isEmpty()) {
+                found = Optional.ofNullable(page.get().rows().get(key));
+            }
+        }
+        return found;
+    }
+
+    /** Returns the next items, perhaps none, or empty at the end. */
+    Optional<Page> next() throws IOException {
+        while (!open.isEmpty() && Arrays.equals(cursor, open.element().end())) {
+            open.pop();
+        }
+        if (open.isEmpty()) {
+            return Optional.empty();
+        }
+        Range range = open.element();
+        boolean isCopy = range.source() < piece.copies().size();
+        boolean isInLogs = !isCopy && piece.hasEntriesAbove(Optional.empty());
+        Overlay overlay = overlayOf(isCopy || isInLogs ? range.source() : 0);
+        StoreRange keys =
+                new StoreRange(cursor, range.end()).below(overlay.keys().to()).orElseThrow();
+        SoundRows step;
+        if (isCopy) {
+            step = read(piece.copies().get(range.source()).store(), keys, false);
+            step.lostTo().ifPresent(end -> open.push(new Range(range.source() + 1, end)));
+            cursor = step.end();
+        } else {
+            step = isInLogs ? nothingIn(keys) : leftovers(keys);
+            cursor = step.next();
+        }
+        Page page = new Page(new StoreRange(keys.from(), cursor));
+        step.rows().forEach(page::apply);
+        overlay.changesOf(page.keys()).forEach(page::apply);
+        if (!page.keys().isEmpty()) {
+            note(page.keys(), range.source(), isCopy || isInLogs);
+        }
+        return Optional.of(page);
+    }
+
+    private void note(StoreRange keys, int source, boolean isFound) {
+        if (!isFound) {
+            coverage.missing().add(piece, keys);
+        } else if (!piece.hasEntriesAbove(copy(source)) || !piece.hasEndOfLog()) {
+            coverage.stale().add(piece, keys);
+        } else if (source > 0) {
+            coverage.filled().add(piece, keys);
+        }
+    }
+
+    private Optional<KnownGroup.Copy> copy(int source) {
+        return piece.copies().stream().skip(source).findFirst();
+    }
+
+    private Overlay overlayOf(int source) throws IOException {
+        Overlay overlay = overlays.remove(source);
+        if (overlay == null || !overlay.keys().contains(cursor)) {
+            if (overlays.size() == OVERLAYS_MAX) {
+                overlays.pollFirstEntry();
+            }
+            Overlay fresh =
+                    new Overlay(new StoreRange(cursor, piece.storeKeys().to()), overlayBytes);
+            piece.replayAbove(copy(source), batch -> batch.writes().forEach(fresh::add));
+            overlay = fresh;
+        }
+        overlays.put(source, overlay);
+        return overlay;
+    }
+
+    /**
+     * Reads what the furthest copy has in its holes. Without a copy, a store may still have the
+     * rows of a replica that it has given up, or of half a snapshot.
+     */
+    private SoundRows leftovers(StoreRange keys) {
+        if (!piece.copies().isEmpty()) {
+            return read(piece.copies().getFirst().store(), keys, true);
+        }
+        StoreRange unread = keys;
+        for (StoppedNode.Store store : piece.stores()) {
+            SoundRows step = read(store, unread, true);
+            if (!step.rows().isEmpty()) {
+                return step;
+            }
+            unread = new StoreRange(keys.from(), step.next());
+        }
+        return nothingIn(unread);
+    }
+
+    private static SoundRows nothingIn(StoreRange keys) {
+        return new SoundRows(List.of(), keys.to(), Optional.empty());
+    }
+
+    /** After an error of the device, the store counts as damaged for the rest of the range. */
+    private SoundRows read(StoppedNode.Store store, StoreRange keys, boolean readsHoles) {
+        try {
+            return readsHoles ? store.rows().readStored(keys) : store.rows().read(keys);
+        } catch (IOException e) {
+            coverage.failed(store.path(), e);
+            return new SoundRows(List.of(), keys.from(), Optional.of(keys.to()));
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package dev.stator.server.recover;
+
+import dev.stator.controlplane.autoadmin.records.ResourcePolicy;
+import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.interchange.Shown;
+import dev.stator.model.table.TableStatus;
+import dev.stator.replication.Invariants;
+import dev.stator.server.config.ConfigException;
+import dev.stator.server.recover.Finding.Kind;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.storageengine.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Writes the tables of stopped nodes or of an archive into files, one table after the other. Where
+ * there is a target cluster, each table is imported from its files before the next is written.
+ *
+ * <p>A run that goes on reads all tables again, so its report is complete. It writes and imports
+ * only what is not done.
+ */
+public final class Recovery {
+    /** After so many failed imports in a row, the fault is taken to be the cluster's. */
+    private static final int FAILURES_IN_A_ROW_MAX = 3;
+
+    private final Plan plan;
+    private final Report report;
+    private final Progress progress;
+    private Map<String, Map<String, String>> keys = Map.of();
+    private int failuresInARow;
+    private boolean hasFailed;
+    private boolean keepsFiles;
+
+    /**
+     * What to recover, and where to.
+     *
+     * @param accounts those to recover; all if it is empty
+     * @param tables the same for the names of tables
+     * @param output the folder that keeps the files
+     * @param scratch where the files are until their import if there is no output
+     */
+    public record Plan(
+            List<Path> directories,
+            List<String> accounts,
+            List<String> tables,
+            Optional<Path> output,
+            Path scratch,
+            Optional<TargetCluster> target) {}
+
+    public Recovery(Plan plan, Report report, Progress progress) {
+        this.plan = plan;
+        this.report = report;
+        this.progress = progress;
+    }
+
+    /** Returns false if an import has failed. */
+    public boolean run() throws StartException, IOException, InterruptedException {
+        try (StoppedNodes nodes = StoppedNodes.open(plan.directories(), progress)) {
+            Path path = pathOf(nodes.fingerprint(), plan.directories());
+            FoundTables found = new FoundTables(nodes, progress);
+            return run(found, path, nodes.fingerprint(), () -> report.add(nodes, found));
+        }
+    }
+
+    /** Recovers what is left of a backup, or else of the tables at a moment or at their latest. */
+    public boolean run(OfflineArchive archive, Optional<String> backup, Optional<Long> atMillis)
+            throws IOException, InterruptedException {
+        ArchivedTables found = new ArchivedTables(archive, backup, atMillis);
+        String fingerprint = found.fingerprint(choose(found.all()));
+        return run(
+                found,
+                pathOf(fingerprint, archive.origin().directories()),
+                fingerprint,
+                report::beginArchive);
+    }
+
+    private Path pathOf(String fingerprint, List<Path> read) throws IOException {
+        Path path = plan.output().orElse(plan.scratch().resolve("stator-recover-" + fingerprint));
+        StoppedNodes.checkOutside(path, read, "an --output");
+        return path;
+    }
+
+    private boolean run(TableSource found, Path path, String fingerprint, Runnable beginReport)
+            throws IOException, InterruptedException {
+        List<FoundTable> chosen = choose(found.all());
+        Set<String> accounts = new TreeSet<>();
+        chosen.stream().filter(Recovery::isToImport).forEach(it -> accounts.add(it.account()));
+        keys = plan.target().map(target -> target.keysOf(accounts)).orElse(Map.of());
+        try (OutputFolder folder = OutputFolder.open(path, fingerprint)) {
+            beginReport.run();
+            for (FoundTable table : chosen) {
+                report.add(withIgnoredPolicy(recover(table, found, folder)));
+                if (failuresInARow == FAILURES_IN_A_ROW_MAX) {
+                    break;
+                }
+            }
+        }
+        if (hasFailed) {
+            return false;
+        }
+        if (plan.output().isEmpty() && !keepsFiles) {
+            List<FoundTable> left =
+                    chosen.stream().filter(table -> !isImported(table, path)).toList();
+            Invariants.check(
+                    left.isEmpty(),
+                    "the files are deleted only once all tables are imported",
+                    path,
+                    left);
+            OutputFolder.delete(path);
+        }
+        report.finish("recovered");
+        return true;
+    }
+
+    private static Report.Section withIgnoredPolicy(Report.Section section) {
+        Optional<TableRecord> record = section.table().record();
+        Report.Section noted = section;
+        if (record.filter(it -> ResourcePolicy.isIgnored(it.policy())).isPresent()) {
+            noted = noted.with(ignored("its"));
+        }
+        if (record.filter(it -> ResourcePolicy.isIgnored(it.ofEnabledStream().policy()))
+                .isPresent()) {
+            noted = noted.with(ignored("its stream's"));
+        }
+        return noted;
+    }
+
+    private static Finding ignored(String whose) {
+        return new Finding(
+                Kind.NOTE,
+                "%s resource policy had no effect, and is not put again; with --output, %s has it as %s"
+                        .formatted(whose, TableSchemaFile.NAME, TableSchemaFile.IGNORED_POLICY));
+    }
+
+    private List<FoundTable> choose(List<FoundTable> all) {
+        List<FoundTable> chosen =
+                all.stream()
+                        .filter(it ->
+                                plan.accounts().isEmpty() || plan.accounts().contains(it.account()))
+                        .filter(it -> plan.tables().isEmpty() || plan.tables().contains(it.name()))
+                        .toList();
+        List<String> unknown = new ArrayList<>(plan.accounts());
+        unknown.addAll(plan.tables());
+        chosen.forEach(table -> unknown.removeAll(List.of(table.account(), table.name())));
+        if (!unknown.isEmpty()) {
+            throw new ConfigException(
+                    "no table matches %s; the %s %s"
+                            .formatted(
+                                    Shown.names(unknown),
+                                    plan.directories().isEmpty()
+                                            ? "archive has"
+                                            : "directories have",
+                                    all.isEmpty()
+                                            ? "none"
+                                            : Shown.names(
+                                                    all.stream()
+                                                            .map(FoundTable::toString)
+                                                            .toList())));
+        }
+        return chosen;
+    }
+
+    private Report.Section recover(FoundTable table, TableSource found, OutputFolder folder)
+            throws IOException, InterruptedException {
+        if (plan.target().isEmpty()) {
+            return write(table, found, folder);
+        }
+        if (!isToImport(table)) {
+            keepsFiles = true;
+            return write(table, found, folder)
+                    .with(
+                            new Finding(
+                                    Kind.NOTE,
+                                    (table.record().isPresent()
+                                                    ? "it was being deleted, and"
+                                                    : "it")
+                                            + " is not imported; its items are in "
+                                            + folder.pathOf(table)));
+        }
+        TargetCluster target = plan.target().get();
+        Path notes = Files.createDirectories(notesOf(target, folder.path()));
+        if (isImported(table, folder.path())) {
+            return found.read(table, (_, _) -> {}, progress)
+                    .with(new Finding(Kind.NOTE, "an earlier run has imported it"));
+        }
+        Report.Section section = write(table, found, folder);
+        Optional<String> failure = load(table, folder, target, notes);
+        failuresInARow = failure.isPresent() ? failuresInARow + 1 : 0;
+        if (failure.isPresent()) {
+            hasFailed = true;
+            String text =
+                    "its import from %s has failed: %s"
+                            .formatted(folder.pathOf(table), failure.get());
+            return section.with(new Finding(Kind.MISSING, text));
+        }
+        if (plan.output().isEmpty()) {
+            Files.write(doneOf(table, notes), new byte[0]);
+            FileDisk.syncDirectory(notes);
+            folder.delete(table);
+        }
+        return section;
+    }
+
+    private static boolean isToImport(FoundTable table) {
+        return table.record().filter(it -> it.status() != TableStatus.DELETING).isPresent();
+    }
+
+    private static Path notesOf(TargetCluster target, Path folder) {
+        return folder.resolve(".imports-" + target.fingerprint());
+    }
+
+    private static Path doneOf(FoundTable table, Path notes) {
+        return notes.resolve(table.id().value() + ".done");
+    }
+
+    private boolean isImported(FoundTable table, Path folder) {
+        return plan.target()
+                .filter(target -> Files.exists(doneOf(table, notesOf(target, folder))))
+                .isPresent();
+    }
+
+    private Report.Section write(FoundTable table, TableSource found, OutputFolder folder)
+            throws IOException {
+        try (TableFolder files = folder.begin(table, TableFolder.FILE_BYTES)) {
+            Report.Section section = found.read(table, files, progress);
+            files.finish();
+            return section;
+        }
+    }
+
+    private Optional<String> load(
+            FoundTable table, OutputFolder folder, TargetCluster target, Path notes)
+            throws IOException, InterruptedException {
+        progress.note("importing " + table);
+        return target.runImport(
+                List.of(
+                        "--create",
+                        "--table=" + table.name(),
+                        "--state=" + notes.resolve(table.id().value() + ".state"),
+                        folder.pathOf(table).toAbsolutePath().toString()),
+                keys.getOrDefault(table.account(), Map.of()),
+                progress);
+    }
+}

@@ -1,0 +1,315 @@
+package dev.stator.server.recover;
+
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.identity.NodeIdentity;
+import dev.stator.bootstrap.identity.PeerRuns;
+import dev.stator.bootstrap.identity.Replacement;
+import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.join.IdentityFiles;
+import dev.stator.interchange.Shown;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.protocol.store.StorePosition;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import dev.stator.server.startup.directory.NodeFiles;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.DurableFile;
+import dev.stator.storageengine.disk.OtherFormatException;
+import dev.stator.storageengine.disk.ReadOnlyDisk;
+import dev.stator.storageengine.store.ReadOnlyStore;
+import dev.stator.storageengine.store.SoundRows;
+import dev.stator.storageengine.wal.SharedWal;
+import dev.stator.storageengine.wal.WalReader;
+import dev.stator.storageengine.wal.WalVisitor;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The data directory of a stopped node, open for reading. What is damaged becomes a finding, and
+ * the rest is read without it.
+ */
+final class StoppedNode implements AutoCloseable {
+    private final Path path;
+    private final ReadOnlyDisk disk;
+    private final List<Finding> findings = new ArrayList<>();
+    private final List<Store> stores = new ArrayList<>();
+    private Optional<NodeIdentity> identity = Optional.empty();
+    private Optional<UUID> id = Optional.empty();
+    private Optional<Genesis> genesis = Optional.empty();
+    private Optional<RunHistory> runs = Optional.empty();
+    private Optional<PeerRuns> peerRuns = Optional.empty();
+    private Optional<WalReader> wal = Optional.empty();
+    private SortedMap<GroupId, NodeLogs.Log> logs = new TreeMap<>();
+    private boolean isLogSound;
+    private boolean isOlderCopy;
+
+    /** Groups up to this one may have lost entries with an earlier disk. */
+    private long lastGroupLost = Long.MAX_VALUE;
+
+    /** A store of the node, with the positions of its groups. */
+    record Store(Path path, ReadOnlyStore rows, Map<Long, StorePosition> positions) {}
+
+    private interface Reading {
+        void run() throws IOException;
+    }
+
+    private StoppedNode(Path path, ReadOnlyDisk disk) {
+        this.path = path;
+        this.disk = disk;
+    }
+
+    /**
+     * @throws StartException if a node runs in the directory, a later version has written it, or it
+     *     may not be read
+     */
+    static StoppedNode open(Path path) throws StartException {
+        try {
+            StoppedNode node = new StoppedNode(path, ReadOnlyDisk.open(path));
+            try {
+                node.readSmallFiles();
+                if (node.hostsReplicas()) {
+                    node.readWal();
+                    node.openStores();
+                }
+                return node;
+            } catch (IOException | RuntimeException e) {
+                node.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(path, e);
+        }
+    }
+
+    /** Returns whether a directory has any of the files that are read. */
+    static boolean isIn(Path directory) {
+        return Stream.of(NodeIdentity.FILE_NAME, NodeFiles.WAL_DIRECTORY, NodeFiles.STORE_DIRECTORY)
+                .anyMatch(name -> Files.exists(directory.resolve(name)));
+    }
+
+    /** Returns false if the reading has met damage, which is then a finding. */
+    private boolean attempt(String what, Reading reading) throws IOException {
+        try {
+            reading.run();
+            return true;
+        } catch (AccessDeniedException | OtherFormatException refusal) {
+            throw refusal;
+        } catch (IOException | MalformedEncodingException e) {
+            if (String.valueOf(e.getMessage()).contains("Permission denied")) {
+                throw new AccessDeniedException(path.toString());
+            }
+            damaged(
+                    what
+                            + ": "
+                            + (e instanceof NoSuchFileException ? "it is gone" : e.getMessage()));
+            return false;
+        }
+    }
+
+    private void damaged(String text) {
+        findings.add(new Finding(Finding.Kind.DAMAGED, text));
+    }
+
+    private void readSmallFiles() throws IOException {
+        if (attempt(NodeIdentity.FILE_NAME, () -> identity = NodeIdentity.read(disk))
+                && identity.isEmpty()) {
+            damaged(NodeIdentity.FILE_NAME + ": it is gone");
+        }
+        id = identity.map(NodeIdentity::id);
+        DurableFile cluster = new DurableFile(disk, IdentityFiles.GENESIS_FILE);
+        attempt(IdentityFiles.GENESIS_FILE, () -> genesis = cluster.read().map(Genesis::decode));
+        attempt(RunHistory.FILE_NAME, () -> runs = RunHistory.read(disk));
+        attempt(PeerRuns.FILE_NAME, () -> peerRuns = Optional.of(PeerRuns.open(disk)));
+        attempt(
+                Replacement.FILE_NAME,
+                () -> lastGroupLost = Replacement.lastGroupLost(disk).orElse(0));
+        isOlderCopy = !attempt("an older copy", () -> new IdentityFiles(disk).checkNotForgetful());
+    }
+
+    private boolean hostsReplicas() {
+        return identity.map(NodeIdentity::initialized).orElse(true);
+    }
+
+    private void readWal() throws IOException {
+        Disk files = disk.subdirectory(NodeFiles.WAL_DIRECTORY);
+        attempt(
+                NodeFiles.WAL_DIRECTORY,
+                () -> {
+                    id = id.isPresent() ? id : WalReader.nodeOf(files);
+                    UUID node = id.orElseThrow(() -> new IOException("it has no intact segment"));
+                    WalReader reader = new WalReader(files, node);
+                    NodeLogs found = new NodeLogs(reader);
+                    wal = Optional.of(reader);
+                    logs = found.byGroup();
+                    reader.read(found);
+                    SharedWal.check(files, node, new Unvisited());
+                    if (found.undecodable() > 0) {
+                        throw new IOException(
+                                Shown.counted(found.undecodable(), "record")
+                                        + " cannot be decoded");
+                    }
+                    isLogSound = true;
+                });
+    }
+
+    private void openStores() throws IOException {
+        Path store = path.resolve(NodeFiles.STORE_DIRECTORY);
+        Path present = ReadOnlyStore.present(store);
+        attempt(String.valueOf(present.getFileName()), () -> openStore(present));
+        for (Path earlier : ReadOnlyStore.earlier(store)) {
+            try {
+                openStore(earlier);
+            } catch (IOException e) {
+                findings.add(
+                        new Finding(
+                                Finding.Kind.NOTE,
+                                "%s, which the node has set aside, cannot be read"
+                                        .formatted(earlier.getFileName())));
+            }
+        }
+    }
+
+    private void openStore(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new NoSuchFileException(directory.toString());
+        }
+        ReadOnlyStore rows = ReadOnlyStore.open(directory);
+        stores.add(new Store(directory, rows, rows.positions()));
+    }
+
+    /** Reads every row of the present store, those of indexes too, and notes what is damaged. */
+    void checkStore(VerifyState state, Progress progress) throws IOException {
+        Path present = ReadOnlyStore.present(path.resolve(NodeFiles.STORE_DIRECTORY));
+        if (stores.isEmpty() || !stores.getFirst().path().equals(present)) {
+            return;
+        }
+        byte[] end = ReadOnlyStore.ALL_KEYS.to();
+        String name = "store " + path.toRealPath();
+        Optional<VerifyState.Cursor> saved = state.cursorOf(name);
+        byte[] key = saved.map(VerifyState.Cursor::key).orElse(ReadOnlyStore.ALL_KEYS.from());
+        long rows = saved.map(VerifyState.Cursor::count).orElse(0L);
+        long lost = 0;
+        try {
+            while (!Arrays.equals(key, end)) {
+                SoundRows step = stores.getFirst().rows().read(new StoreRange(key, end));
+                rows += step.rows().size();
+                lost += step.lostTo().isPresent() ? 1 : 0;
+                key = step.next();
+                if (lost == 0 && (state.isDue() || Arrays.equals(key, end))) {
+                    state.note(name, new VerifyState.Cursor(key, rows, 0));
+                }
+                progress.now(Double.NaN, rows);
+            }
+        } catch (IOException e) {
+            damaged("store: " + e.getMessage());
+        }
+        if (lost > 0) {
+            damaged("store: " + Shown.counted(lost, "range") + " of keys cannot be read");
+        }
+    }
+
+    /** Notes it if another node has heard of runs that this directory lacks. */
+    void compareRunsWith(StoppedNode other) {
+        if (!isOlderCopy
+                && id.isPresent()
+                && runs.isPresent()
+                && other.peerRuns.filter(it -> it.isOlderCopy(id.get(), runs.get())).isPresent()) {
+            isOlderCopy = true;
+            damaged("an older copy: " + other.path + " has seen a later start of this node");
+        }
+    }
+
+    /** Returns whether the node hosts a replica of the group, and has the end of its log. */
+    boolean hostsSoundly(GroupId group) {
+        return isLogSound && log(group).filter(NodeLogs.Log::isHosted).isPresent();
+    }
+
+    /**
+     * Returns the node if its directory has every entry of the group that it has ever accepted. A
+     * node with a replaced disk has them again once it has the items.
+     */
+    Optional<NodeId> asWitnessOf(GroupId group) {
+        boolean wasDropped = log(group).filter(log -> !log.isHosted()).isPresent();
+        boolean hasItems =
+                stores.stream()
+                        .limit(1)
+                        .map(store -> store.positions().get(group.value()))
+                        .anyMatch(position -> position != null && !position.isVoid());
+        boolean remembers = group.value() > lastGroupLost || hasItems;
+        return nodeId().filter(_ -> isLogSound && !isOlderCopy && !wasDropped && remembers);
+    }
+
+    private Optional<NodeId> nodeId() {
+        return id.map(it -> new NodeId(it.getMostSignificantBits(), it.getLeastSignificantBits()));
+    }
+
+    Optional<NodeLogs.Log> log(GroupId group) {
+        return Optional.ofNullable(logs.get(group));
+    }
+
+    Collection<NodeLogs.Log> logs() {
+        return logs.values();
+    }
+
+    List<Store> stores() {
+        return stores;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    Optional<UUID> clusterId() {
+        return genesis.map(Genesis::clusterId);
+    }
+
+    List<Finding> findings() {
+        return findings;
+    }
+
+    /** Returns the directory's line of a report. */
+    String describe() {
+        List<String> facts = new ArrayList<>();
+        genesis.flatMap(it -> nodeId().flatMap(it::nameOf))
+                .ifPresent(name -> facts.add("node " + name));
+        identity.ifPresent(it -> facts.add("feature level " + it.level()));
+        facts.add(Shown.counted(logs().stream().filter(NodeLogs.Log::isHosted).count(), "replica"));
+        return path + ": " + String.join(", ", facts);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (disk) {
+            for (Store store : stores) {
+                store.rows().close();
+            }
+            if (wal.isPresent()) {
+                wal.get().close();
+            }
+        }
+    }
+
+    private static final class Unvisited implements WalVisitor {
+        @Override
+        public void record(long groupId, boolean reset, byte[] payload) {}
+
+        @Override
+        public void forgotten(long groupId) {}
+    }
+}

@@ -1,0 +1,34 @@
+package dev.stator.server.roles.archive;
+
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.old.Place;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/**
+ * What a node needs to write and read its cluster's archive.
+ *
+ * @param location names the store for operators
+ * @param isConfigured whether the setting {@code archive} names the store, so that all tables are
+ *     archived. Otherwise this is the default archive of {@code stator start}.
+ * @param settleLagMillis how far a leader's settled time stays behind its clock
+ * @param spoolBytesMax of each node; empty to follow the free disk
+ * @param sizeBytesMax beyond which the archivist shortens windows; {@link Long#MAX_VALUE} for none
+ * @param oldPlaces opens the archives of other clusters, and earlier places
+ * @param places see {@link dev.stator.controlplane.autoadmin.context.ArchivePort#places}
+ */
+public record ArchiveAccess(
+        UUID cluster,
+        String location,
+        ObjectStore store,
+        BlockSeal seal,
+        boolean isConfigured,
+        long uploadPeriodMillis,
+        long settleLagMillis,
+        OptionalLong spoolBytesMax,
+        long sizeBytesMax,
+        Place.Opener oldPlaces,
+        List<String> places,
+        StoreProbe probe) {}

@@ -1,0 +1,65 @@
+package dev.stator.server.roles.archive;
+
+import dev.stator.protocol.admission.Pace;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Steps of background work that yield to the clients of their node, by a {@link Pace}. A step costs
+ * the processor time of its thread, so waiting for an object store causes no pause. The stepping
+ * thread owns it.
+ */
+public final class PacedStep implements StepThread.Step {
+    /** During a pause the load is looked at so often. */
+    private static final long LOOK_MILLIS = 250;
+
+    /** Below this load the pauses would be shorter than a tenth of the steps. */
+    private static final double LOAD_MIN = 0.1;
+
+    private final StepThread.Step step;
+    private final Pace pace;
+    private final DoubleSupplier clientLoad;
+    private long elsewhereNanos;
+
+    /**
+     * @param clientLoad how busy clients keep the node, from 0 to 1
+     */
+    public PacedStep(StepThread.Step step, Pace pace, DoubleSupplier clientLoad) {
+        this.step = step;
+        this.pace = pace;
+        this.clientLoad = clientLoad;
+    }
+
+    /** Adds to the cost of the running step what it has other threads and nodes do. */
+    public void causes(long costNanos) {
+        elsewhereNanos += costNanos;
+    }
+
+    @Override
+    public long run() throws IOException {
+        double load = clientLoad.getAsDouble();
+        long pauseNanos = pace.pauseNanos(load, System.nanoTime());
+        if (load < LOAD_MIN) {
+            return step.run();
+        }
+        // A pause below a millisecond is added to the next one.
+        long pauseMillis = TimeUnit.NANOSECONDS.toMillis(pauseNanos);
+        if (pauseMillis > 0) {
+            return Math.min(pauseMillis, LOOK_MILLIS);
+        }
+        elsewhereNanos = 0;
+        long beganNanos = processorNanos();
+        try {
+            return step.run();
+        } finally {
+            pace.spent(processorNanos() - beganNanos + elsewhereNanos, System.nanoTime());
+        }
+    }
+
+    /** Returns the processor time of the calling thread. */
+    public static long processorNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
+}

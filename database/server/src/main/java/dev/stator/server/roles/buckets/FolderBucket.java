@@ -1,0 +1,342 @@
+package dev.stator.server.roles.buckets;
+
+import dev.stator.archive.importexport.Bucket;
+import dev.stator.archive.importexport.BucketException;
+import dev.stator.archive.objects.CallBuffer;
+import dev.stator.archive.objects.DirectoryCalls;
+import dev.stator.interchange.Shown;
+import dev.stator.model.Utf8;
+import dev.stator.protocol.importexport.TransferFailure;
+import dev.stator.protocol.importexport.TransferSpec;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * A bucket that is a folder, with a file for each object. Each part of a key is opened relative to
+ * its open parent, and no symbolic link is followed. So no key leads out of the folder, even if
+ * somebody changes its contents meanwhile. Messages name keys, and no path of the server.
+ */
+final class FolderBucket implements Bucket {
+    /** A list holds the names of one folder on each level. */
+    static final int NAMES_MAX = 200_000;
+
+    private static final int KEY_LENGTH_MAX = 1_024;
+    private static final int NAME_BYTES_MAX = 255;
+
+    /** Files that are being written have names that begin so. Lists leave them out. */
+    private static final String INCOMING = ".stator-incoming-";
+
+    private final Path root;
+    private final String name;
+    private final DirectoryCalls calls;
+
+    private interface Work<T> {
+        T in(SecureDirectoryStream<Path> folder) throws IOException;
+    }
+
+    FolderBucket(Path root, String name, DirectoryCalls calls) {
+        this.calls = calls;
+        this.root = root;
+        this.name = name;
+    }
+
+    @Override
+    public List<Listed> list(String prefix, String after) throws IOException {
+        BucketException.checkKey(prefix + "x");
+        String own = prefix.substring(0, prefix.lastIndexOf('/') + 1);
+        List<Listed> found = new ArrayList<>();
+        var _ =
+                inFolderOf(
+                        prefix,
+                        false,
+                        folder -> {
+                            collect(folder, own, prefix.substring(own.length()), after, found);
+                            return found;
+                        });
+        return found;
+    }
+
+    /**
+     * Adds the objects below a folder, depth first.
+     *
+     * @param own the folder's key: empty, or with a slash at its end
+     * @param start of the names that are taken
+     */
+    private void collect(
+            SecureDirectoryStream<Path> folder,
+            String own,
+            String start,
+            String after,
+            List<Listed> found)
+            throws IOException {
+        String first = after.startsWith(own) ? after.substring(own.length()).split("/", 2)[0] : "";
+        NavigableMap<String, Path> names = new TreeMap<>();
+        for (Path entry : folder) {
+            Path file = Objects.requireNonNull(entry.getFileName());
+            String text = file.toString();
+            if (text.startsWith(start)
+                    && text.compareTo(first) >= 0
+                    && !text.startsWith(INCOMING)) {
+                names.put(text, file);
+            }
+            if (names.size() > NAMES_MAX || own.length() > KEY_LENGTH_MAX) {
+                throw new BucketException(
+                        TransferFailure.LIMIT_EXCEEDED,
+                        "The folder '"
+                                + Shown.text(own)
+                                + "' is nested too deeply, or has more than "
+                                + NAMES_MAX
+                                + " entries");
+            }
+        }
+        for (Map.Entry<String, Path> entry : names.entrySet()) {
+            if (found.size() == LIST_MAX) {
+                return;
+            }
+            String key = own + entry.getKey();
+            BasicFileAttributes attributes =
+                    attributesOf(folder, entry.getValue(), key).orElse(null);
+            if (attributes != null && attributes.isDirectory()) {
+                try (var below =
+                        folder.newDirectoryStream(entry.getValue(), LinkOption.NOFOLLOW_LINKS)) {
+                    collect(below, key + "/", "", after, found);
+                }
+            } else if (attributes != null && !key.equals(after)) {
+                found.add(listed(key, attributes));
+            }
+        }
+    }
+
+    private static Listed listed(String key, BasicFileAttributes file) {
+        return new Listed(key, file.size(), file.size() + "@" + file.lastModifiedTime().toMillis());
+    }
+
+    @Override
+    public Optional<Listed> find(String key) throws IOException {
+        BucketException.checkKey(key);
+        return inFolderOf(key, false, folder -> find(folder, key)).flatMap(found -> found);
+    }
+
+    private Optional<Listed> find(SecureDirectoryStream<Path> folder, String key)
+            throws IOException {
+        return attributesOf(folder, fileOf(key), key)
+                .filter(BasicFileAttributes::isRegularFile)
+                .map(file -> listed(key, file));
+    }
+
+    @Override
+    public byte[] read(Listed object, long offset, int length) throws IOException {
+        BucketException.checkKey(object.key());
+        try (CallBuffer buffer = new CallBuffer()) {
+            return inFolderOf(
+                            object.key(),
+                            false,
+                            folder -> fill(buffer, folder, object, offset, length))
+                    .orElseThrow(() -> BucketException.changed(object.key()))
+                    .bytes();
+        }
+    }
+
+    private CallBuffer fill(
+            CallBuffer buffer,
+            SecureDirectoryStream<Path> folder,
+            Listed object,
+            long offset,
+            int length)
+            throws IOException {
+        checkUnchanged(folder, object);
+        try (SeekableByteChannel file =
+                folder.newByteChannel(
+                        fileOf(object.key()),
+                        Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS))) {
+            if (!buffer.readFrom(file.position(offset), length)) {
+                throw BucketException.changed(object.key());
+            }
+        }
+        checkUnchanged(folder, object);
+        return buffer;
+    }
+
+    private void checkUnchanged(SecureDirectoryStream<Path> folder, Listed object)
+            throws IOException {
+        if (!find(folder, object.key()).equals(Optional.of(object))) {
+            throw BucketException.changed(object.key());
+        }
+    }
+
+    /** A folder encrypts nothing. */
+    @Override
+    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+        BucketException.checkKey(key);
+        try (CallBuffer buffer = new CallBuffer(content)) {
+            if (inFolderOf(key, true, folder -> write(folder, key, buffer)).isEmpty()) {
+                throw new BucketException(
+                        TransferFailure.BUCKET_ERROR,
+                        "The key '" + Shown.text(key) + "' needs a folder where a file is");
+            }
+        }
+    }
+
+    private Path write(SecureDirectoryStream<Path> folder, String key, CallBuffer content)
+            throws IOException {
+        Path target = fileOf(key);
+        if (attributesOf(folder, target, key)
+                .filter(BasicFileAttributes::isDirectory)
+                .isPresent()) {
+            throw new BucketException(
+                    TransferFailure.BUCKET_ERROR,
+                    "The key '" + Shown.text(key) + "' is that of a folder");
+        }
+        Path incoming = Path.of(INCOMING + UUID.randomUUID());
+        try (SeekableByteChannel file =
+                folder.newByteChannel(
+                        incoming,
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
+            try {
+                content.writeTo(file);
+                ((FileChannel) file).force(true);
+                folder.move(incoming, folder, target);
+            } catch (IOException e) {
+                folder.deleteFile(incoming);
+                throw e;
+            }
+        }
+        sync(folder);
+        return target;
+    }
+
+    private static void sync(SecureDirectoryStream<Path> folder) throws IOException {
+        try (SeekableByteChannel self =
+                folder.newByteChannel(Path.of("."), Set.of(StandardOpenOption.READ))) {
+            ((FileChannel) self).force(true);
+        }
+    }
+
+    /** Works in the folder that a key lies in. Returns nothing if there is no such folder. */
+    private <T> Optional<T> inFolderOf(String key, boolean creates, Work<T> work)
+            throws IOException {
+        BucketException.checkKey(name);
+        return calls.make(key, () -> fromRoot(key, creates, work));
+    }
+
+    private <T> Optional<T> fromRoot(String key, boolean creates, Work<T> work) throws IOException {
+        List<String> parts = List.of((name + "/" + key).split("/", -1));
+        if (!Files.isDirectory(root)) {
+            throw noSuchBucket();
+        }
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(root)) {
+            if (!(all instanceof SecureDirectoryStream<Path> secure)) {
+                throw BucketException.denied(
+                        "This system cannot open files without following links: use an S3 server");
+            }
+            if (attributesOf(secure, fileOf(name), name)
+                    .filter(BasicFileAttributes::isDirectory)
+                    .isEmpty()) {
+                throw noSuchBucket();
+            }
+            return descend(secure, parts.subList(0, parts.size() - 1), 0, creates, work);
+        } catch (AccessDeniedException _) {
+            throw BucketException.denied(
+                    "The server's process lacks a permission for '"
+                            + Shown.text(key)
+                            + "' in the bucket");
+        } catch (DirectoryIteratorException e) {
+            throw new IOException("the bucket " + name + " cannot be listed", e);
+        }
+    }
+
+    private BucketException noSuchBucket() {
+        return new BucketException(
+                TransferFailure.NO_SUCH_BUCKET,
+                "The specified bucket does not exist: create the folder '"
+                        + name
+                        + "' in the server's directory of buckets");
+    }
+
+    private <T> Optional<T> descend(
+            SecureDirectoryStream<Path> folder,
+            List<String> parts,
+            int depth,
+            boolean creates,
+            Work<T> work)
+            throws IOException {
+        if (depth == parts.size()) {
+            return Optional.of(work.in(folder));
+        }
+        String path = String.join("/", parts.subList(0, depth + 1));
+        Path part = fileOf(path);
+        if (creates && attributesOf(folder, part, path).isEmpty()) {
+            try {
+                // Java cannot do this relative to an open folder. At worst an empty one is
+                // misplaced.
+                Files.createDirectory(root.resolve(path));
+                sync(folder);
+            } catch (FileAlreadyExistsException _) {
+                // Another writer was quicker.
+            }
+        }
+        if (attributesOf(folder, part, path).filter(BasicFileAttributes::isDirectory).isEmpty()) {
+            return Optional.empty();
+        }
+        try (var below = folder.newDirectoryStream(part, LinkOption.NOFOLLOW_LINKS)) {
+            return descend(below, parts, depth + 1, creates, work);
+        }
+    }
+
+    /** Returns the last part of a key as the name of a file. */
+    private static Path fileOf(String key) throws BucketException {
+        String last = key.substring(key.lastIndexOf('/') + 1);
+        try {
+            if (Utf8.length(last) <= NAME_BYTES_MAX) {
+                return Path.of(last);
+            }
+        } catch (InvalidPathException _) {
+            // The process's locale has no such characters.
+        }
+        throw new BucketException(
+                TransferFailure.BUCKET_ERROR,
+                "No file of the server can have the name '" + Shown.text(last) + "'");
+    }
+
+    /** Returns what a folder has under a name, and refuses anything but a file or a folder. */
+    private static Optional<BasicFileAttributes> attributesOf(
+            SecureDirectoryStream<Path> folder, Path file, String key) throws IOException {
+        BasicFileAttributes attributes;
+        try {
+            attributes =
+                    folder.getFileAttributeView(
+                                    file, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                            .readAttributes();
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        }
+        if (!attributes.isRegularFile() && !attributes.isDirectory()) {
+            throw BucketException.denied(
+                    "'" + Shown.text(key) + "' is a symbolic link or a special file");
+        }
+        return Optional.of(attributes);
+    }
+}

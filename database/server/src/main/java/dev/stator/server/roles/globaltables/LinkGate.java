@@ -1,0 +1,99 @@
+package dev.stator.server.roles.globaltables;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.router.operations.globaltables.LinkPauses;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops the calls to and from the regions whose link an operator has paused. Any thread may use it.
+ *
+ * <p>A call is judged by a read of the pauses that began at most {@link LinkPauses#TRUST_NANOS}
+ * before the call. Under load the next read begins earlier, so no call waits for one.
+ */
+final class LinkGate {
+    /** The replicator's polls keep the reads this recent while the cluster has global tables. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final String region;
+    private final LinkPauses pauses;
+    private final Executor owner;
+    private @Nullable Reading last;
+    private @Nullable CompletableFuture<Reading> next;
+
+    private record Reading(List<String> paused, long startedNanos) {}
+
+    /**
+     * @param owner the thread that may use the pauses
+     */
+    LinkGate(String region, LinkPauses pauses, Executor owner) {
+        this.region = region;
+        this.pauses = pauses;
+        this.owner = owner;
+    }
+
+    /** Fails with an ApiException if the link is paused, or if that cannot be told. */
+    CompletableFuture<?> pass(String peer) {
+        return readSince(System.nanoTime() - LinkPauses.TRUST_NANOS)
+                .thenAccept(reading -> {
+                    if (reading.paused.contains(peer)) {
+                        throw new ApiException(
+                                new ApiError.ServiceUnavailable(
+                                        "An operator of %s has paused its link to %s"
+                                                .formatted(region, peer)));
+                    }
+                });
+    }
+
+    private synchronized CompletableFuture<Reading> readSince(long sinceNanos) {
+        long nowNanos = System.nanoTime();
+        CompletableFuture<Reading> running = next;
+        if (running == null
+                && (last == null || nowNanos - last.startedNanos > LinkPauses.TRUST_NANOS / 2)) {
+            running = read(nowNanos);
+        }
+        return last != null && last.startedNanos - sinceNanos >= 0
+                ? CompletableFuture.completedFuture(last)
+                : Objects.requireNonNull(running).thenCompose(_ -> readSince(sinceNanos));
+    }
+
+    private CompletableFuture<Reading> read(long nowNanos) {
+        CompletableFuture<Reading> result = new CompletableFuture<>();
+        next = result;
+        Consumer<List<String>> found =
+                paused -> {
+                    Reading reading = new Reading(paused, nowNanos);
+                    end(reading);
+                    result.complete(reading);
+                };
+        Consumer<ApiError> failed =
+                error -> {
+                    end(null);
+                    result.completeExceptionally(
+                            new ApiException(
+                                    new ApiError.ServiceUnavailable(
+                                            "The region %s cannot tell whether its link is paused: %s"
+                                                    .formatted(region, error.message()))));
+                };
+        owner.execute(() -> pauses.read(found, failed));
+        return result;
+    }
+
+    private synchronized void end(@Nullable Reading reading) {
+        next = null;
+        last = reading == null ? last : reading;
+    }
+
+    /** Returns whether the link was paused at a recent call. */
+    synchronized boolean isPaused(String peer) {
+        return last != null
+                && System.nanoTime() - last.startedNanos < RECENT_NANOS
+                && last.paused.contains(peer);
+    }
+}

@@ -1,0 +1,272 @@
+package dev.stator.server.roles.globaltables;
+
+import dev.stator.consumers.globaltables.Replicator;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.SystemAccount;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.globaltables.PeerAnswer;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.router.consumertable.RequestPort;
+import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.globaltables.LinkPauses;
+import dev.stator.server.config.JavaProperty;
+import dev.stator.server.config.PeerEntry;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
+import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.endpoint.http.PeerAccess;
+import dev.stator.server.monitoring.metrics.Scrape;
+import dev.stator.server.network.outbound.ClientConnection;
+import dev.stator.server.roles.runtime.ConsumerLoop;
+import dev.stator.server.security.signature.PeerKey;
+import dev.stator.server.security.tls.CertificateFile;
+import io.netty.channel.EventLoop;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the routers of a process to the other regions, and hosts its replicator. Any thread may
+ * call this class.
+ *
+ * <p>A process without peers hosts the replicator too, since the cluster may have had global
+ * tables. These must still raise their alarms.
+ */
+public final class RegionLinks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RegionLinks.class);
+    private static final long START_WITHOUT_PEERS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A stop waits so long for the cursors to be saved, which takes a quorum. */
+    private static final long SAVING_SECONDS_MAX = 5;
+
+    private final String region;
+    private final List<PeerEntry> peers;
+    private final long memoryBytes;
+    private final ConsumerLoop loop;
+    private final Site site;
+    private final LinkGate gate;
+    private final Duplicates duplicates;
+    private final CaughtUpCheck caughtUp;
+    private final SequencedMap<String, PeerClient> clients = new LinkedHashMap<>();
+    private volatile @Nullable Replicator replicator;
+    private volatile ReplicationReport report;
+
+    /**
+     * It starts no thread yet. Half of the memory is the replicator's, and half is for calls.
+     *
+     * @param router returns the ports, by region, of a router that runs on the given loop
+     */
+    public RegionLinks(
+            String region,
+            Site site,
+            List<PeerEntry> peers,
+            MemoryBudget memory,
+            IntSupplier featureLevel,
+            Function<EventLoop, Function<String, RequestPort>> router) {
+        this.region = region;
+        this.peers = peers;
+        memoryBytes = memory.replicationBytes();
+        loop = new ConsumerLoop("replicator", featureLevel, router);
+        gate = new LinkGate(region, new LinkPauses(loop.requestsIn(region)), loop.timer());
+        this.site = site;
+        duplicates = new Duplicates(region);
+        caughtUp = new CaughtUpCheck(loop.requestsIn(region), loop.timer(), System::nanoTime);
+        report = new ReplicationReport(region, List.of(), List.of(), 0);
+        for (PeerEntry peer : peers) {
+            PeerClient client =
+                    new PeerClient(
+                            new PeerKey(region, peer.region(), peer.secret()),
+                            () -> gate.pass(peer.region()),
+                            memoryBytes / 2 / peers.size());
+            Optional<SSLSocketFactory> trust = trustOf(peer);
+            peer.endpoints()
+                    .forEach(url -> client.add(url, ClientConnection.Route.EXTERNAL, trust));
+            clients.put(peer.region(), client);
+        }
+    }
+
+    /** Throws a ConfigException if the file of an authority cannot be used. */
+    public static void checkAuthorities(Settings settings) {
+        settings.get(Setting.PEERS).forEach(RegionLinks::trustOf);
+    }
+
+    private static Optional<SSLSocketFactory> trustOf(PeerEntry peer) {
+        return peer.authorityText()
+                .map(pem -> CertificateFile.parse(pem, peer.authority().orElseThrow()))
+                .map(CertificateFile::trusting);
+    }
+
+    /** Lets the peers be called at the port of this process, where they all run. */
+    public void reachPeersAt(URI own) {
+        clients.values()
+                .forEach(client ->
+                        client.add(own, ClientConnection.Route.OWN_NODE, Optional.empty()));
+    }
+
+    /** Returns what the peers may ask at the clients' port. */
+    public List<PeerAccess> accesses() {
+        return peers.stream()
+                .map(peer ->
+                        new PeerAccess(
+                                keysOfCallsFrom(peer),
+                                peer::allows,
+                                () -> gate.pass(peer.region()),
+                                caughtUp::obstacle))
+                .toList();
+    }
+
+    private List<PeerKey> keysOfCallsFrom(PeerEntry peer) {
+        return peer.acceptedSecrets().stream()
+                .map(secret -> new PeerKey(peer.region(), region, secret))
+                .toList();
+    }
+
+    /** Returns the peers for one owner thread, which gets the answers. */
+    public Peers peersFor(Executor owner) {
+        return peers.isEmpty() ? Peers.NONE : new OwnedPeers(owner);
+    }
+
+    private final class OwnedPeers implements Peers {
+        private final Executor owner;
+
+        OwnedPeers(Executor owner) {
+            this.owner = owner;
+        }
+
+        @Override
+        public String site() {
+            return site.digest();
+        }
+
+        @Override
+        public void noteDuplicate(String name) {
+            duplicates.note(name, System.nanoTime());
+        }
+
+        @Override
+        public List<String> regionsOf(String accountId) {
+            return peers.stream()
+                    .filter(peer -> accountId.equals(SystemAccount.ID) || peer.allows(accountId))
+                    .map(PeerEntry::region)
+                    .toList();
+        }
+
+        @Override
+        public <R extends PeerAnswer> void call(
+                String peer, PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
+            Consumer<ApiError> failedLater = error -> owner.execute(() -> failed.accept(error));
+            PeerClient client = clients.get(peer);
+            if (client == null || !regionsOf(call.target().accountId()).contains(peer)) {
+                Peers.NONE.call(peer, call, answered, failedLater);
+            } else {
+                client.call(
+                        call, answer -> owner.execute(() -> answered.accept(answer)), failedLater);
+            }
+        }
+    }
+
+    public void start() {
+        loop.after(
+                peers.isEmpty() ? START_WITHOUT_PEERS_NANOS : 0,
+                () -> {
+                    Replicator made =
+                            new Replicator(
+                                    loop,
+                                    loop.requestsIn(region),
+                                    peersFor(loop),
+                                    UUID.randomUUID().toString(),
+                                    memoryBytes / 2,
+                                    new Replicator.Timing(
+                                            JavaProperty.ROUND_MILLIS.number(),
+                                            JavaProperty.KEEP_VERSIONS_MILLIS.number()));
+                    replicator = made;
+                    made.start();
+                });
+    }
+
+    public void addTo(Scrape all) {
+        report().addTo(all, links());
+    }
+
+    public List<Condition> conditions() {
+        return Stream.of(
+                        loop.conditions(),
+                        report().conditions(links()),
+                        duplicates.conditions(System.nanoTime()))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private ReplicationReport report() {
+        Replicator running = replicator;
+        if (running != null) {
+            report =
+                    loop.ask(
+                            () ->
+                                    new ReplicationReport(
+                                            region,
+                                            loop.isStopped() ? List.of() : running.status(),
+                                            running.ended(),
+                                            running.heldBytes()),
+                            report);
+        }
+        return report;
+    }
+
+    private List<ReplicationReport.LinkState> links() {
+        List<ReplicationReport.LinkState> all = new ArrayList<>();
+        clients.forEach((peer, client) ->
+                all.add(
+                        new ReplicationReport.LinkState(
+                                peer,
+                                gate.isPaused(peer),
+                                client.problem(),
+                                client.failures(),
+                                client.heldBytes(),
+                                client.clockOffsetMillis())));
+        return all;
+    }
+
+    /**
+     * Saves the cursors and gives up the leases, so that another process continues at once. Call it
+     * once, while the routers still work.
+     */
+    public void handOver() {
+        Replicator running = replicator;
+        if (running == null) {
+            return;
+        }
+        CountDownLatch stopped = new CountDownLatch(1);
+        loop.execute(() -> running.stop(stopped::countDown));
+        try {
+            if (!stopped.await(SAVING_SECONDS_MAX, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "the replicator stops before all is saved; its last writes are sent again");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Cuts the running calls off. Call it once. */
+    @Override
+    public void close() {
+        loop.close(() -> {});
+        clients.values().forEach(PeerClient::close);
+    }
+}

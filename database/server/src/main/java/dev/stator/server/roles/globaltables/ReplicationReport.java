@@ -1,0 +1,201 @@
+package dev.stator.server.roles.globaltables;
+
+import dev.stator.consumers.globaltables.ReplicationStatus;
+import dev.stator.model.admin.ReplicationCall;
+import dev.stator.model.admin.ReplicationCall.EndedTable;
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.server.monitoring.metrics.Metric;
+import dev.stator.server.monitoring.metrics.Scrape;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** The metrics and alarms of the global tables that this process replicates, and of its links. */
+record ReplicationReport(
+        String region, List<ReplicationStatus> tables, List<EndedTable> ended, long heldBytes) {
+    static final int TABLES_MAX = 1_000;
+    private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000;
+    private static final double MILLIS_PER_SECOND = 1e3;
+
+    /** An older failure is the last word of a process that has stopped calling. */
+    private static final long PROBLEM_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    record LinkState(
+            String peer,
+            boolean isPaused,
+            Optional<PeerClient.Problem> problem,
+            long failures,
+            long heldBytes,
+            OptionalLong clockOffsetMillis) {}
+
+    /** Of too many tables, those that are furthest behind have metrics. */
+    void addTo(Scrape all, List<LinkState> links) {
+        all.add(
+                Metric.REPLICATION_MEMORY_BYTES,
+                heldBytes + links.stream().mapToLong(LinkState::heldBytes).sum());
+        for (LinkState link : links) {
+            all.add(Metric.LINK_PAUSED, link.isPaused, link.peer);
+            all.add(Metric.LINK_FAILURES, link.failures, link.peer);
+            link.clockOffsetMillis.ifPresent(millis ->
+                    all.add(
+                            Metric.LINK_CLOCK_OFFSET_SECONDS,
+                            millis / MILLIS_PER_SECOND,
+                            link.peer));
+        }
+        tables.stream()
+                .sorted(Comparator.comparingLong(ReplicationReport::delayMillisOf).reversed())
+                .limit(TABLES_MAX)
+                .forEach(status -> {
+                    String[] labels = {status.accountId(), status.tableName(), status.peerRegion()};
+                    all.add(
+                            Metric.REPLICATION_LATENCY_SECONDS,
+                            status.latencyMillis() / MILLIS_PER_SECOND,
+                            labels);
+                    all.add(Metric.REPLICATION_PENDING_RECORDS, status.pendingRecords(), labels);
+                    all.add(Metric.REPLICATION_WORKING, status.state().isWorking(), labels);
+                    all.add(Metric.REPLICATION_DIFFERENCES, status.findings(), labels);
+                    status.lag()
+                            .stalenessMillis()
+                            .ifPresent(millis ->
+                                    all.add(
+                                            Metric.REPLICATION_STALENESS_SECONDS,
+                                            millis / MILLIS_PER_SECOND,
+                                            labels));
+                    all.add(Metric.REPLICATION_CAUGHT_UP, status.lag().caughtUp(), labels);
+                });
+    }
+
+    private static long delayMillisOf(ReplicationStatus status) {
+        return Math.max(status.latencyMillis(), status.lag().stalenessMillis().orElse(0L));
+    }
+
+    /**
+     * The alarm of a link replaces those of its tables that follow from it. A pause is no fault, so
+     * its time does not count for them. A region that shares no table, such as a removed one, may
+     * be down.
+     */
+    List<Condition> conditions(List<LinkState> links) {
+        List<Condition> all = new ArrayList<>();
+        Set<String> paused = new HashSet<>();
+        Map<String, List<Condition.Key>> covers = new HashMap<>();
+        for (LinkState link : links) {
+            clockOf(link).ifPresent(all::add);
+            Optional<PeerClient.Problem> problem =
+                    link.problem.filter(it -> System.nanoTime() - it.atNanos() < PROBLEM_NANOS);
+            if (link.isPaused) {
+                all.add(ofLink(AlarmKind.REPLICATION_PAUSED, link, "an operator has paused it"));
+                paused.add(link.peer);
+            } else if (problem.isPresent()
+                    && tables.stream().anyMatch(it -> it.peerRegion().equals(link.peer))) {
+                all.add(ofLink(AlarmKind.REGION_UNREACHABLE, link, problem.get().cause()));
+                covers.put(link.peer, List.of(all.getLast().key()));
+            }
+        }
+        for (ReplicationStatus status : tables) {
+            if (status.isFindingAlarmDue()) {
+                all.add(ofTable(AlarmKind.REGIONS_DIFFERED, status, "items differed"));
+            }
+            if (!paused.contains(status.peerRegion())) {
+                List<Condition.Key> ofLink = covers.getOrDefault(status.peerRegion(), List.of());
+                all.addAll(delayOf(status, ofLink));
+                if (status.lag().stale()) {
+                    all.add(staleness(status).coveredBy(ofLink));
+                }
+            }
+        }
+        for (EndedTable table : ended) {
+            all.add(
+                    new Condition(
+                            AlarmKind.REPLICATION_ENDED,
+                            "table %s/%s".formatted(table.account(), table.table()),
+                            table.describe()));
+        }
+        return all;
+    }
+
+    /** Each of a table's delays is covered by the link's alarm, and by the delays before it. */
+    private List<Condition> delayOf(ReplicationStatus status, List<Condition.Key> ofLink) {
+        List<Condition> delays = new ArrayList<>();
+        if (!status.state().isWorking()) {
+            delays.add(
+                    ofTable(
+                            AlarmKind.REPLICATION_STOPPED,
+                            status,
+                            "the state is " + status.state()));
+        }
+        if (status.state() != ReplicationCall.State.SEEDING
+                && status.latencyMillis() > ReplicationCall.PeerRegion.BEHIND_MILLIS) {
+            long seconds = TimeUnit.MILLISECONDS.toSeconds(status.latencyMillis());
+            delays.add(
+                    ofTable(
+                            AlarmKind.REPLICATION_BEHIND,
+                            status,
+                            "a write waits for " + seconds + " s"));
+        }
+        if (status.isRoundOverdue()) {
+            delays.add(ofTable(AlarmKind.VERIFICATION_OVERDUE, status, "the verification is late"));
+        }
+        List<Condition.Key> covers = new ArrayList<>(ofLink);
+        List<Condition> covered = new ArrayList<>();
+        for (Condition delay : delays) {
+            covered.add(delay.coveredBy(covers));
+            covers.add(delay.key());
+        }
+        return covered;
+    }
+
+    private Optional<Condition> clockOf(LinkState link) {
+        long offsetMillis = link.clockOffsetMillis.orElse(0);
+        if (Math.abs(offsetMillis) <= CLOCK_OFFSET_MILLIS_MAX) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Condition(
+                        AlarmKind.REGION_CLOCKS_DIFFER,
+                        "region " + link.peer,
+                        String.format(
+                                Locale.ROOT,
+                                "the clock of %s is %.1f s %s that of %s",
+                                link.peer,
+                                Math.abs(offsetMillis) / MILLIS_PER_SECOND,
+                                offsetMillis > 0 ? "ahead of" : "behind",
+                                region)));
+    }
+
+    private Condition staleness(ReplicationStatus status) {
+        return new Condition(
+                AlarmKind.REGION_STALE,
+                "table %s/%s from %s"
+                        .formatted(status.accountId(), status.tableName(), status.peerRegion()),
+                "%s may lack the writes of %s of the last %d s"
+                        .formatted(
+                                region,
+                                status.peerRegion(),
+                                TimeUnit.MILLISECONDS.toSeconds(
+                                        status.lag().stalenessMillis().orElse(0L))));
+    }
+
+    private Condition ofLink(AlarmKind kind, LinkState link, String fact) {
+        return new Condition(
+                kind,
+                "region " + link.peer,
+                "the link from %s to %s is down: %s".formatted(region, link.peer, fact));
+    }
+
+    private Condition ofTable(AlarmKind kind, ReplicationStatus status, String fact) {
+        return new Condition(
+                kind,
+                "table %s/%s in %s"
+                        .formatted(status.accountId(), status.tableName(), status.peerRegion()),
+                "%s (from %s to %s)".formatted(fact, region, status.peerRegion()));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.stator.server.roles.node;
+
+import dev.stator.protocol.format.ReplicaRecord;
+import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.replication.GroupId;
+import dev.stator.server.roles.runtime.ShardRunner;
+import dev.stator.storageengine.wal.WalVisitor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/**
+ * Passes each record of a node's WAL to the shard of its group, and finds the highest group id. It
+ * ends the start if the logs leave too little of the heap to run in.
+ */
+final class WalReplay implements WalVisitor {
+    private static final int HEAP_PERCENT_MAX = 70;
+
+    /** The heap is measured each time that the records have reached another such part of it. */
+    private static final int LOOKS_PER_HEAP = 32;
+
+    /** Fewer records than this part of the heap are not the cause if it is full. */
+    private static final int HARMLESS_PART = 8;
+
+    private final List<ShardRunner> shards;
+    private final long heapBytes;
+    private long bytesUntilLook;
+    private long lastGroup = GroupId.SYSTEM.value();
+
+    WalReplay(List<ShardRunner> shards, long heapBytes) {
+        this.shards = shards;
+        this.heapBytes = heapBytes;
+        this.bytesUntilLook = heapBytes / HARMLESS_PART;
+    }
+
+    /** Returns the highest id of a group that the replayed records name, ended groups included. */
+    long lastGroup() {
+        return lastGroup;
+    }
+
+    @Override
+    public void record(long groupId, boolean reset, byte[] payload) {
+        bytesUntilLook -= payload.length;
+        if (bytesUntilLook < 0) {
+            bytesUntilLook = heapBytes / LOOKS_PER_HEAP;
+            checkHeap();
+        }
+        GroupId group = new GroupId(groupId);
+        if (ReplicaRecord.Ended.isKey(group)
+                && ReplicaRecordCodec.decode(payload) instanceof ReplicaRecord.Ended ended) {
+            ended.groups().ranges().forEach(r -> lastGroup = Math.max(lastGroup, r.last()));
+            shards.forEach(shard -> shard.logged().recover(group, payload));
+        } else {
+            lastGroup = Math.max(lastGroup, groupId);
+            shards.get(group.shard(shards.size())).logged().recover(group, payload);
+        }
+    }
+
+    /** It measures, since the nodes of a process share the heap and may need unequal parts. */
+    private void checkHeap() {
+        if (isHeapFull()) {
+            System.gc();
+            if (isHeapFull()) {
+                throw new UncheckedIOException(
+                        new IOException(
+                                ("the logs of the last run do not fit into a heap of %d MiB: start"
+                                                + " with at least the STATOR_MEMORY of that run, and lower it"
+                                                + " after a clean stop")
+                                        .formatted(heapBytes >> 20)));
+            }
+        }
+    }
+
+    private boolean isHeapFull() {
+        Runtime runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory() > heapBytes / 100 * HEAP_PERCENT_MAX;
+    }
+
+    @Override
+    public void forgotten(long groupId) {
+        record(groupId, true, ReplicaRecordCodec.encode(new ReplicaRecord.Forgotten()));
+    }
+}

@@ -1,0 +1,96 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.controlplane.autoadmin.context.AdminHost;
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.jobs.JobWorker;
+import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.throttling.ThrottlingMode;
+import dev.stator.protocol.throttling.ThrottlingSetting;
+import dev.stator.server.config.JavaProperty;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the control plane of a process may ask of the process. */
+record ControlHost(
+        ClusterNews news,
+        KnownThrottling throttling,
+        UsageGauge gauge,
+        GroupChanges changes,
+        OwnReplicas replicas,
+        int partitionsMax,
+        int shardsOfEachTable,
+        JobWorker jobWorker,
+        boolean hasBuckets,
+        Optional<String> region,
+        Optional<OldArchivePort> oldArchives,
+        boolean settlesAtOnce,
+        Optional<ArchivePort> archive)
+        implements AdminHost {
+    private static final Logger LOG = LoggerFactory.getLogger(ControlRunner.class);
+
+    @Override
+    public long incrementMillisMin() {
+        return JavaProperty.INCREMENT_MILLIS_MIN.number();
+    }
+
+    @Override
+    public NodeUsage usage() {
+        return gauge.look();
+    }
+
+    @Override
+    public void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
+        replicas.describe(request, reply);
+    }
+
+    @Override
+    public void groupChanged(GroupRoute before, GroupRoute after) {
+        changes.changed(before, after);
+    }
+
+    @Override
+    public void keyNamed(TableDescriptor table) {
+        LOG.warn(
+                "table {} of account {} asks for encryption with a KMS key. The setting is stored, but Stator encrypts nothing: use encrypted disks",
+                table.name(),
+                table.accountId());
+    }
+
+    @Override
+    public ThrottlingMode configuredThrottling() {
+        return throttling.configured();
+    }
+
+    @Override
+    public void throttlingKnown(ThrottlingSetting setting) {
+        throttling.take(setting);
+    }
+
+    @Override
+    public void happened(String event) {
+        LOG.info("{}", event);
+    }
+
+    @Override
+    public int offeredLevel() {
+        return news.offeredLevel();
+    }
+
+    @Override
+    public void levelInForce(int level) {
+        news.levelInForce(level);
+    }
+
+    @Override
+    public void nodesKnown(NodeList nodes) {
+        news.nodesKnown(nodes);
+    }
+}

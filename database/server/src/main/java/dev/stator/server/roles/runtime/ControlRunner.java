@@ -1,0 +1,187 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.controlplane.autoadmin.AutoAdmin;
+import dev.stator.controlplane.autoadmin.context.AdminPeriods;
+import dev.stator.controlplane.autoadmin.context.ArchivePort;
+import dev.stator.controlplane.autoadmin.context.StreamPeriods;
+import dev.stator.controlplane.memds.MemDs;
+import dev.stator.protocol.jobs.JobWorker;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.replication.NodeId;
+import dev.stator.server.config.JavaProperty;
+import dev.stator.server.config.Setting;
+import dev.stator.server.network.transport.Transport;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Runs what a node does besides storing: MemDS and auto-admin, on one loop. */
+public final class ControlRunner implements EventLoop.Owner {
+    private static final long TICK_NANOS = 50_000_000L;
+
+    /** Where no table is made, changed or deleted; MemDS is told as often as that. */
+    private static final long QUIET_TICK_NANOS = 200_000_000L;
+
+    /** For one that only listens. */
+    private static final long IDLE_TICK_NANOS = 1_000_000_000L;
+
+    private static final int PARTITIONS_MAX = 8_192;
+
+    private final EventLoop loop;
+    private final ClusterNews news;
+    private final long incomingBytesMax;
+    private final MemDs memDs;
+    private final AutoAdmin admin;
+    private final UsageGauge usage;
+    private final GroupChanges changes;
+    private final Optional<JobRunner> jobs;
+
+    /** Zero where auto-admin has run since it was computed. Most batches only serve MemDS. */
+    private long tickNanos;
+
+    public ControlRunner(
+            NodePlan plan,
+            Transport transport,
+            EventLoop loop,
+            UsageGauge usage,
+            OwnReplicas replicas,
+            Optional<ArchivePort> archive) {
+        this.loop = loop;
+        this.news = plan.news();
+        this.usage = usage;
+        this.incomingBytesMax = plan.memory().controlIncomingBytes();
+        this.changes = new GroupChanges(plan.founders());
+        this.memDs =
+                new MemDs(
+                        Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
+        memDs.become(plan.founders());
+        boolean hasBuckets = plan.jobs().buckets().isPresent();
+        this.jobs =
+                plan.archive().isPresent() || hasBuckets
+                        ? Optional.of(new JobRunner(plan, replicas::clientLoad, this::jobsFailed))
+                        : Optional.empty();
+        this.admin =
+                new AutoAdmin(
+                        Address.admin(plan.self()),
+                        plan.founders(),
+                        AdminPeriods.of(plan.caches().routerCacheNanos())
+                                .withStreams(streamPeriods())
+                                .withRoundTrip(plan.timing().roundTripNanos()),
+                        transport::send,
+                        new ControlHost(
+                                plan.news(),
+                                plan.throttling(),
+                                usage,
+                                changes,
+                                replicas,
+                                PARTITIONS_MAX,
+                                plan.shardsOfEachTable(),
+                                jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
+                                hasBuckets,
+                                plan.settings().get(Setting.REGION),
+                                jobs.flatMap(JobRunner::oldArchives),
+                                plan.archive()
+                                        .filter(access -> access.settleLagMillis() == 0)
+                                        .isPresent(),
+                                archive));
+    }
+
+    private static StreamPeriods streamPeriods() {
+        return new StreamPeriods(
+                TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_RETENTION_SECONDS.number()),
+                TimeUnit.SECONDS.toMillis(JavaProperty.STREAM_SHARD_SECONDS.number()));
+    }
+
+    /** Fails the loop, and with it the node. */
+    private void jobsFailed(Throwable cause) {
+        loop.execute(() -> {
+            throw new IllegalStateException("the worker of jobs has failed", cause);
+        });
+    }
+
+    public void start() {
+        loop.start(this);
+        jobs.ifPresent(JobRunner::start);
+    }
+
+    public void close() {
+        loop.close();
+        jobs.ifPresent(JobRunner::close);
+    }
+
+    public NodeUsage usage() {
+        return usage.look();
+    }
+
+    public GroupChanges changes() {
+        return changes;
+    }
+
+    /** The cluster has these nodes from now on. */
+    public void know(NodeList nodes) {
+        changes.know(nodes);
+        loop.execute(() -> memDs.become(nodes.nodes()));
+    }
+
+    /** Reads MemDS between other tasks. */
+    public <T> CompletableFuture<T> readMemDs(Function<MemDs, T> read) {
+        CompletableFuture<T> told = new CompletableFuture<>();
+        loop.execute(() -> told.complete(read.apply(memDs)));
+        return told;
+    }
+
+    /** Whether MemDS knows which tables there are, told between other tasks. */
+    public void askMemDs(Consumer<Boolean> then) {
+        loop.execute(() -> then.accept(memDs.isCurrent(loop.nowNanos())));
+    }
+
+    public void deliverToMemDs(Envelope envelope, int wireBytes) {
+        loop.offer(() -> memDs.receive(envelope, loop.nowNanos()), wireBytes, incomingBytesMax);
+    }
+
+    public void deliverToAdmin(Envelope envelope, int wireBytes) {
+        loop.offer(
+                () -> runningAdmin().receive(envelope, loop.nowNanos(), news.agreedMillis()),
+                wireBytes,
+                incomingBytesMax);
+    }
+
+    /** Another node of this process does not run. */
+    public void stopped(NodeId node) {
+        loop.execute(() -> runningAdmin().stopped(node, loop.nowNanos(), news.agreedMillis()));
+    }
+
+    public void systemLeadership(boolean leads, long ballotRound) {
+        loop.execute(() ->
+                runningAdmin()
+                        .systemLeadership(
+                                ballotRound, leads, loop.nowNanos(), news.agreedMillis()));
+    }
+
+    @Override
+    public void afterBatch(long nowNanos) {}
+
+    @Override
+    public void onTick(long nowNanos) {
+        memDs.tick(nowNanos);
+        runningAdmin().tick(nowNanos, news.agreedMillis());
+    }
+
+    @Override
+    public long tickNanos() {
+        if (tickNanos == 0 && admin.isLeading()) {
+            tickNanos = admin.isQuiet() ? QUIET_TICK_NANOS : TICK_NANOS;
+        }
+        return tickNanos == 0 ? IDLE_TICK_NANOS : tickNanos;
+    }
+
+    private AutoAdmin runningAdmin() {
+        tickNanos = 0;
+        return admin;
+    }
+}

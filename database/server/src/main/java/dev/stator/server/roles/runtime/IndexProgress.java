@@ -1,0 +1,121 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Which global secondary indexes lack something that was written to their tables, for all nodes of
+ * one process. Indexes follow their tables within a millisecond or so; a read of one waits for
+ * that, so that a client finds what it has just written.
+ *
+ * <p>The leaders of a table's partitions tell it how far each index has got, before they answer
+ * their writers. An index that lacks nothing takes no memory, and its readers one look into a map.
+ * Used by any thread.
+ */
+public final class IndexProgress {
+    /** A read waits this long at most, and then returns what there is, as eventually consistent. */
+    static final long WAIT_MILLIS_MAX = 20;
+
+    private final Map<TableId, Behind> indexes = new ConcurrentHashMap<>();
+
+    /** An index that lacks something. Guarded by the map's lock of its key. */
+    private static final class Behind {
+        /** Up to where change records go, by the partition of the table that has them. */
+        private final Map<GroupId, Long> recorded = new HashMap<>();
+
+        /** In the order in which they began; no more than there are requests in flight. */
+        private final Deque<Wait> waits = new ArrayDeque<>();
+
+        /** All wait equally long, so those that have waited in vain stand in front. */
+        void add(Wait wait) {
+            while (!waits.isEmpty() && waits.getFirst().over().isDone()) {
+                waits.removeFirst();
+            }
+            waits.addLast(wait);
+        }
+
+        void progressed(GroupId source, long recordedBytes, long takenBytes) {
+            boolean lacksNothing = takenBytes >= recordedBytes;
+            if (lacksNothing) {
+                recorded.remove(source);
+            } else {
+                recorded.put(source, recordedBytes);
+            }
+            Iterator<Wait> each = waits.iterator();
+            while (each.hasNext()) {
+                if (each.next().isOver(source, lacksNothing ? Long.MAX_VALUE : takenBytes)) {
+                    each.remove();
+                }
+            }
+        }
+    }
+
+    /** A read that waits until the index has taken so much of each partition of its table. */
+    private record Wait(Map<GroupId, Long> lacking, CompletableFuture<Void> over) {
+        boolean isOver(GroupId source, long takenBytes) {
+            Long wanted = lacking.get(source);
+            if (wanted != null && takenBytes >= wanted) {
+                lacking.remove(source);
+            }
+            if (lacking.isEmpty()) {
+                over.complete(null);
+            }
+            return over.isDone();
+        }
+    }
+
+    /**
+     * An index has taken so much of the change records of one partition of its table; all of zero
+     * where that partition is led elsewhere, or has nothing to do with the index any more.
+     */
+    void progressed(TableId index, GroupId source, long recordedBytes, long takenBytes) {
+        if (takenBytes >= recordedBytes && !indexes.containsKey(index)) {
+            return;
+        }
+        indexes.compute(
+                index,
+                (_, known) -> {
+                    Behind behind = known == null ? new Behind() : known;
+                    behind.progressed(source, recordedBytes, takenBytes);
+                    return behind.recorded.isEmpty() ? null : behind;
+                });
+    }
+
+    /** Returns whether every index has all that was written to its table. */
+    public boolean lacksNothing() {
+        return indexes.isEmpty();
+    }
+
+    /**
+     * Calls back, from any thread, when the index has all that was written before this call, or
+     * after {@link #WAIT_MILLIS_MAX}.
+     *
+     * @return false, and {@code then} is never called, where it has all already, or is no index
+     */
+    public boolean await(TableId index, Runnable then) {
+        if (!indexes.containsKey(index)) {
+            return false;
+        }
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        Behind behind =
+                indexes.computeIfPresent(
+                        index,
+                        (_, known) -> {
+                            known.add(new Wait(new HashMap<>(known.recorded), over));
+                            return known;
+                        });
+        if (behind == null) {
+            return false;
+        }
+        over.completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS).thenRun(then);
+        return true;
+    }
+}

@@ -1,0 +1,62 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.throttling.ThrottlingMode;
+import dev.stator.protocol.throttling.ThrottlingSetting;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds the throttling of a process for its routers and shards. Any thread may use it. */
+public final class KnownThrottling implements Supplier<Throttling> {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownThrottling.class);
+
+    private final ThrottlingMode configured;
+    private final IntSupplier levelInForce;
+    private volatile Throttling present;
+
+    public KnownThrottling(ThrottlingMode configured, IntSupplier levelInForce) {
+        this.configured = configured;
+        this.levelInForce = levelInForce;
+        this.present = Throttling.of(configured, ThrottlingSetting.DEFAULT);
+    }
+
+    /** For a process that has all nodes of its cluster, and so no older ones. */
+    public KnownThrottling(ThrottlingMode configured) {
+        this(configured, () -> FeatureLevel.HIGHEST);
+    }
+
+    @Override
+    public Throttling get() {
+        return present.atLevel(levelInForce.getAsInt());
+    }
+
+    /** Returns the mode of the flag or the key, which applies unless the setting has one. */
+    ThrottlingMode configured() {
+        return configured;
+    }
+
+    /** Takes the cluster's setting, unless a newer one is known. */
+    synchronized void take(ThrottlingSetting setting) {
+        if (setting.version() > present.setting().version()) {
+            Throttling before = present;
+            present = Throttling.of(configured, setting);
+            if (present.mode() != before.mode()) {
+                tell(present.mode());
+            }
+        }
+    }
+
+    private void tell(ThrottlingMode mode) {
+        if (configured == ThrottlingMode.OFF || mode == configured) {
+            LOG.info("throttling is now '{}'", mode.word());
+        } else {
+            LOG.warn(
+                    "throttling is '{}', not '{}' as configured: the cluster's stored mode wins until 'stator admin throttling --reset'",
+                    mode.word(),
+                    configured.word());
+        }
+    }
+}

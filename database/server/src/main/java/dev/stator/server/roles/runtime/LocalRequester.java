@@ -1,0 +1,56 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.Decision;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.router.routing.Router;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Waits for a request of this process itself, which has no client and takes no share of memory. */
+public record LocalRequester(Consumer<ApiResponse> answered, Consumer<ApiError> failed)
+        implements Router.Requester {
+    @Override
+    public void answer(ApiResponse response) {
+        answered.accept(response);
+    }
+
+    @Override
+    public void fail(ApiError error) {
+        failed.accept(error);
+    }
+
+    @Override
+    public void uses(String tableName, @Nullable TableDescriptor found) {}
+
+    @Override
+    public boolean reserve(long bytes) {
+        return true;
+    }
+
+    @Override
+    public boolean hasLeft() {
+        return false;
+    }
+
+    @Override
+    public boolean meetsOverload() {
+        return false;
+    }
+
+    @Override
+    public void awaitsLeader() {}
+
+    @Override
+    public void decided(AccessRequest request, Decision decision, boolean isEnforced) {}
+
+    @Override
+    public boolean isDryRun() {
+        return false;
+    }
+
+    @Override
+    public void charge(long costNanos) {}
+}

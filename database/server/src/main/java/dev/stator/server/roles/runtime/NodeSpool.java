@@ -1,0 +1,222 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.archive.spool.PlaceCheck;
+import dev.stator.archive.spool.Spool;
+import dev.stator.archive.spool.SpoolHost;
+import dev.stator.archive.spool.SpoolOptions;
+import dev.stator.archive.spool.Uploader;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.server.roles.archive.ArchiveAccess;
+import dev.stator.server.roles.archive.StepThread;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storagenode.shard.port.SpoolIntake;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The spool of a node with its threads. One writes the files, and one uploads them, so that a
+ * silent object store delays no flush. A third watches the clock. No failure of these stops the
+ * node.
+ */
+public final class NodeSpool implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSpool.class);
+
+    /** The smallest spool has room for this many files. */
+    private static final int FILES_MIN = 8;
+
+    private final String name;
+    private final SpoolDirectory directory;
+    private final IntSupplier featureLevel;
+    private final long settleLagMicros;
+    private final Spool spool;
+    private final Uploader uploader;
+    private final PlaceCheck place;
+    private final StepThread uploads;
+    private final ClusterNews news;
+
+    /**
+     * Holds one write at most, and one flush for each replica. Its thread starts with the first.
+     */
+    private final ExecutorService writer;
+
+    /**
+     * @param run the random name of the node's present run
+     * @param shards a live list, which has all shards by the {@link #start}
+     */
+    public NodeSpool(
+            NodePlan plan,
+            SpoolDirectory directory,
+            long run,
+            IntSupplier featureLevel,
+            List<? extends Uploader.Shard> shards) {
+        ArchiveAccess archive = plan.archive().orElseThrow();
+        this.name = plan.name();
+        this.news = plan.news();
+        this.directory = directory;
+        this.featureLevel = featureLevel;
+        this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
+        this.writer =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        0,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().daemon().name(name + "-spool").factory(),
+                        new ThreadPoolExecutor.DiscardPolicy());
+        this.uploads =
+                new StepThread(
+                        name + "-upload",
+                        this::upload,
+                        cause -> LOG.error("{} uploads nothing more to the archive", name, cause));
+        Host host = new Host();
+        this.spool = Spool.open(host, options(plan, archive, directory));
+        Uploader.Setup setup =
+                new Uploader.Setup(
+                        archive.store(),
+                        archive.seal(),
+                        archive.cluster().toString(),
+                        plan.self(),
+                        run,
+                        TimeUnit.MILLISECONDS.toNanos(archive.uploadPeriodMillis()),
+                        settleLagMicros);
+        this.place =
+                new PlaceCheck(
+                        epoch -> new Epoch(setup.store(), setup.seal(), setup.cluster(), epoch),
+                        archive.location());
+        this.uploader = new Uploader(spool, host, setup, shards, System.nanoTime());
+    }
+
+    private static SpoolOptions options(
+            NodePlan plan, ArchiveAccess archive, SpoolDirectory directory) {
+        long fileBytes = Math.min(SpoolOptions.FILE_BYTES_MAX, plan.memory().spoolBytes() / 2);
+        long bytesMax = archive.spoolBytesMax().orElse(directory.budgetBytes());
+        return new SpoolOptions(
+                archive.isConfigured(),
+                (int) Math.min(fileBytes, bytesMax / FILES_MIN),
+                // Entries queue only while the disk is slow. The logs have their own copies.
+                plan.memory().replicationLimits(1).allLogsBytes(),
+                bytesMax);
+    }
+
+    public void start() {
+        uploads.start();
+    }
+
+    private long upload() throws IOException {
+        try {
+            return Math.ceilDiv(
+                    Math.min(uploader.step(System.nanoTime()), place.step(System.nanoTime())),
+                    TimeUnit.MILLISECONDS.toNanos(1));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            throw new IOException(e.toString(), e);
+        }
+    }
+
+    /** Takes the orders of auto-admin. It does not wait. */
+    public void obey(ArchiveOrders orders) {
+        uploader.obey(orders);
+        if (place.obey(orders)) {
+            uploads.wake();
+        }
+    }
+
+    /** Returns the present state, to any thread. It does not wait. */
+    public ArchiveReport report() {
+        return place.added(uploader.report());
+    }
+
+    SpoolIntake intake() {
+        return spool;
+    }
+
+    long settleLagMicros() {
+        return settleLagMicros;
+    }
+
+    /** Makes durable what the spool was given, on the caller's thread. */
+    public void flush() {
+        orLog(spool::flush);
+    }
+
+    /** The same on the spool's thread, which then runs the completion. */
+    void flush(Runnable then) {
+        writer.execute(() -> {
+            flush();
+            then.run();
+        });
+    }
+
+    private void orLog(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "{}: the archive's upload queue has failed, and may have lost records",
+                    name,
+                    e);
+        }
+    }
+
+    /** Stops the threads, and flushes the spool. The next run uploads what is left. */
+    @Override
+    public void close() {
+        uploads.close();
+
+        writer.shutdown();
+        orLog(spool::close);
+    }
+
+    private final class Host implements SpoolHost {
+        @Override
+        public Optional<Disk> existingDirectory() throws IOException {
+            return directory.openIfPresent();
+        }
+
+        @Override
+        public Disk createDirectory() throws IOException {
+            return directory.create();
+        }
+
+        @Override
+        public boolean isAllowed() {
+            return featureLevel.getAsInt() >= FeatureLevel.ARCHIVE;
+        }
+
+        @Override
+        public long spareBytes() {
+            return directory.spareBytes();
+        }
+
+        @Override
+        public long wallClockMillis() {
+            return news.leaderMillis();
+        }
+
+        @Override
+        public void wantsWrite() {
+            writer.execute(() -> orLog(spool::write));
+        }
+
+        @Override
+        public void wantsUpload() {
+            uploads.wake();
+        }
+
+        @Override
+        public void lost(String what) {
+            LOG.warn("{}: {}", name, what);
+        }
+    }
+}

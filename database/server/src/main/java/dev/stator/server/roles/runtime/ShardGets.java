@@ -1,0 +1,189 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.storageengine.store.CorruptStoreException;
+import dev.stator.storageengine.store.PartitionStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's reads of single keys from the store.
+ *
+ * <p>The shard reads by itself what memtables and block cache have, since a hand-over to another
+ * thread costs more than such a read. A look that finds nothing there costs as much again, so the
+ * shard looks only now and then while most looks fail.
+ *
+ * <p>The other gets of a batch of tasks go to the {@link StoreReaders} together. While the system's
+ * page cache answers them, one reader takes many in a row and is woken once. The longer they wait
+ * for the disk, the fewer go to each reader, down to one, so that the disk works on several at a
+ * time.
+ *
+ * <p>Owned by the shard's loop.
+ */
+final class ShardGets {
+    static final int GETS_OF_A_READER_MAX = 32;
+
+    /** For how long a reader is to be busy with its gets, of which the last one waits so long. */
+    private static final long READER_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    /** While most looks into memory fail, one get in so many looks. */
+    static final int LOOK_EVERY = 32;
+
+    /** The weight of the latest look or get in the averages of the recent ones. */
+    private static final double LATEST_WEIGHT = 1.0 / 32;
+
+    /** A reader delivers what it has read once that is so much. */
+    private static final long DELIVERED_BYTES = 256 << 10;
+
+    private final Supplier<PartitionStore> store;
+    private final Supplier<StoreReaders> readers;
+    private final EventLoop loop;
+    private final Consumer<Throwable> onFailure;
+    private final List<Get> unsent = new ArrayList<>();
+    private double failedLooks;
+    private double getNanos;
+    private int unlooked;
+
+    /** Handed to a reader, which fills it in, and back. */
+    private static final class Get {
+        private final byte[] key;
+        private final Consumer<byte @Nullable []> then;
+        private final Consumer<String> damaged;
+        private byte @Nullable [] value;
+        private @Nullable String damage;
+        private long tookNanos;
+
+        Get(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
+            this.key = key;
+            this.then = then;
+            this.damaged = damaged;
+        }
+
+        void complete() {
+            if (damage == null) {
+                then.accept(value);
+            } else {
+                damaged.accept(damage);
+            }
+        }
+    }
+
+    /** The store and the readers are opened after the shards are made. */
+    ShardGets(
+            Supplier<PartitionStore> store,
+            Supplier<StoreReaders> readers,
+            EventLoop loop,
+            Consumer<Throwable> onFailure) {
+        this.store = store;
+        this.readers = readers;
+        this.loop = loop;
+        this.onFailure = onFailure;
+    }
+
+    /** One of the two is called by the loop, never from within this call. */
+    void get(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
+        Get get = new Get(key, then, damaged);
+        try {
+            if (isLookDue() && isInMemory(get)) {
+                loop.execute(get::complete);
+            } else {
+                unsent.add(get);
+            }
+        } catch (IOException e) {
+            onFailure.accept(new UncheckedIOException(e));
+        }
+    }
+
+    private boolean isLookDue() {
+        if (failedLooks > 0.5 && ++unlooked < LOOK_EVERY) {
+            return false;
+        }
+        unlooked = 0;
+        return true;
+    }
+
+    private boolean isInMemory(Get get) throws IOException {
+        boolean isKnown = true;
+        try {
+            switch (store.get().getFromMemory(get.key)) {
+                case PartitionStore.MemoryRead.Known(var value) -> get.value = value;
+                case PartitionStore.MemoryRead.OnDisk _ -> isKnown = false;
+            }
+        } catch (CorruptStoreException e) {
+            get.damage = String.valueOf(e.getMessage());
+        }
+        failedLooks += ((isKnown ? 0 : 1) - failedLooks) * LATEST_WEIGHT;
+        return isKnown;
+    }
+
+    /** Hands the gets since the last call to the readers; to be called after each batch. */
+    void send() {
+        int each = (int) Math.clamp(READER_NANOS / getNanos, 1, GETS_OF_A_READER_MAX);
+        for (int from = 0; from < unsent.size(); from += each) {
+            List<Get> gets =
+                    List.copyOf(unsent.subList(from, Math.min(from + each, unsent.size())));
+            readers.get().get(() -> readOrReport(gets));
+        }
+        unsent.clear();
+    }
+
+    // ---- By a reader
+
+    private void readOrReport(List<Get> gets) {
+        try {
+            read(gets);
+        } catch (IOException e) {
+            onFailure.accept(new UncheckedIOException(e));
+        } catch (RuntimeException | Error e) {
+            onFailure.accept(e);
+        }
+    }
+
+    private void read(List<Get> gets) throws IOException {
+        List<Get> done = new ArrayList<>(gets.size());
+        long bytes = 0;
+        for (Get get : gets) {
+            read(get);
+            done.add(get);
+            bytes += get.value == null ? 0 : get.value.length;
+            if (bytes >= DELIVERED_BYTES) {
+                deliver(done, bytes);
+                done = new ArrayList<>();
+                bytes = 0;
+            }
+        }
+        if (!done.isEmpty()) {
+            deliver(done, bytes);
+        }
+    }
+
+    private void read(Get get) throws IOException {
+        long beganNanos = System.nanoTime();
+        try {
+            get.value = store.get().get(get.key);
+        } catch (CorruptStoreException e) {
+            get.damage = String.valueOf(e.getMessage());
+        }
+        get.tookNanos = System.nanoTime() - beganNanos;
+    }
+
+    private void deliver(List<Get> done, long bytes) {
+        readers.get().deliver(loop, bytes, () -> complete(done));
+    }
+
+    // ---- By the loop again
+
+    private void complete(List<Get> done) {
+        for (Get get : done) {
+            // A reader that has once lost its processor for long says little of the disk.
+            getNanos += ((double) Math.min(get.tookNanos, READER_NANOS) - getNanos) * LATEST_WEIGHT;
+            get.complete();
+            get.value = null; // The reader still holds the get while it reads further ones.
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.storagenode.shard.port.ScrubPort;
+import dev.stator.storagenode.shard.port.SnapshotView;
+import dev.stator.storagenode.shard.port.SpoolIntake;
+import dev.stator.storagenode.shard.port.SpoolPort;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Connects one shard to the node's spool.
+ *
+ * @param views a base uses the scrub's views, which check the files of the rows that they read
+ * @param shard runs a completion as an event of the shard
+ */
+record ShardSpool(NodeSpool spool, ScrubPort views, Executor shard) implements SpoolPort {
+    @Override
+    public SpoolIntake intake() {
+        return spool.intake();
+    }
+
+    @Override
+    public long monotonicMicros() {
+        return TimeUnit.NANOSECONDS.toMicros(MonotonicClock.ofAnyThread().getAsLong());
+    }
+
+    @Override
+    public long settleLagMicros() {
+        return spool.settleLagMicros();
+    }
+
+    @Override
+    public void flush(Runnable then) {
+        spool.flush(() -> shard.execute(then));
+    }
+
+    @Override
+    public void viewAfterBatches(Consumer<SnapshotView> then) {
+        views.viewAfterBatches(then);
+    }
+}

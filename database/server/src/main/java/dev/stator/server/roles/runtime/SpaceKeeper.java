@@ -1,0 +1,145 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.storageengine.disk.DiskSpace;
+import dev.stator.storageengine.disk.Reserve;
+import dev.stator.storageengine.store.PartitionStore;
+import dev.stator.storageengine.store.StoreSpace;
+import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shares out the free space of a node's disk. It tells the store what compactions may write, builds
+ * the {@link Reserve} and releases it for the store, and has the WAL shrink while the disk is full.
+ * It has a thread of its own, since the threads of WAL and store may wait for room.
+ */
+public final class SpaceKeeper implements AutoCloseable {
+    private static final long LOOK_EVERY_MILLIS = 250;
+
+    /**
+     * The reserve holds the two memtables, and so much for the logs and for RocksDB's own files.
+     */
+    private static final long RESERVE_EXTRA_BYTES = 32L << 20;
+
+    /** A small store has a reserve of so many times its size. */
+    private static final int TIMES_STORED = 4;
+
+    /** The reserves of three nodes that share a disk stay below the fifth that is kept free. */
+    private static final int PART_OF_DISK = 16;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
+
+    private final FreeSpace free;
+    private final Room room;
+    private final PartitionStore store;
+    private final RecordLog log;
+    private final long memtableBytes;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
+    private boolean hasWarned;
+
+    public SpaceKeeper(
+            FreeSpace free, Room room, PartitionStore store, RecordLog log, long memtableBytes) {
+        this.free = free;
+        this.room = room;
+        this.store = store;
+        this.log = log;
+        this.memtableBytes = memtableBytes;
+    }
+
+    public void start(String threadName) {
+        thread.setName(threadName);
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            do {
+                lookOrWarn();
+            } while (!closing.await(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void lookOrWarn() {
+        try {
+            look();
+            hasWarned = false;
+        } catch (IOException e) {
+            if (!hasWarned) {
+                LOG.warn(
+                        "{} cannot manage the space of its disk: {}",
+                        thread.getName(),
+                        e.toString());
+            }
+            hasWarned = true;
+        }
+    }
+
+    void look() throws IOException {
+        DiskSpace disk = free.space();
+        if (disk.totalBytes() == 0) {
+            store.fitInto(Long.MAX_VALUE / 2); // The system does not tell.
+            return;
+        }
+        StoreSpace stored = store.fitInto(free.compactionRoomBytes());
+        long missingBytes = 0;
+        if (room.reserve().isPresent()) {
+            missingBytes = tend(room.reserve().get(), stored, disk);
+        }
+        free.keepBesides(stored.compactionBytes(), missingBytes);
+        if (free.isLow()) {
+            log.shrink(disk.freeBytes());
+        } else {
+            room.withoutWaiting().prepareWrites(); // An idle node has no write that would do so.
+        }
+    }
+
+    /** Returns how much the reserve lacks. */
+    private long tend(Reserve reserve, StoreSpace stored, DiskSpace disk) throws IOException {
+        long wantedFreeBytes = stored.wantedBytes();
+        if (room.storeWaits()) {
+            // RocksDB tries to recover once a whole memtable fits.
+            long flushBytes = Math.max(memtableBytes, stored.unflushedBytes());
+            wantedFreeBytes = Math.max(wantedFreeBytes, flushBytes + Reserve.FILE_BYTES);
+        }
+        long wantedBytes = reserveBytes(stored, disk);
+        long freeBytes = disk.freeBytes();
+        if (freeBytes < wantedFreeBytes) {
+            while (freeBytes < wantedFreeBytes && reserve.release()) {
+                freeBytes += Reserve.FILE_BYTES;
+            }
+        } else if (reserve.sizeBytes() < wantedBytes
+                && free.hasRoomToFlush()
+                && freeBytes >= wantedFreeBytes + 2 * Reserve.FILE_BYTES) {
+            reserve.grow();
+        }
+        return Math.max(0, wantedBytes - reserve.sizeBytes());
+    }
+
+    /** Returns the size that the reserve is to have, in whole files and one at least. */
+    private long reserveBytes(StoreSpace stored, DiskSpace disk) {
+        long bytes =
+                Math.min(
+                        TIMES_STORED * (stored.fileBytes() + stored.unflushedBytes()),
+                        Math.min(
+                                2 * memtableBytes + RESERVE_EXTRA_BYTES,
+                                disk.totalBytes() / PART_OF_DISK));
+        return Math.max(1, bytes / Reserve.FILE_BYTES) * Reserve.FILE_BYTES;
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+        try {
+            if (thread.isAlive()) {
+                thread.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

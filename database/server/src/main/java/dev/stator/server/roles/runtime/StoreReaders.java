@@ -1,0 +1,102 @@
+package dev.stator.server.roles.runtime;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that read a node's store and change log for its shards. Gets and scans have threads
+ * of their own, so that no get waits behind a long scan. A thread waits for the disk most of the
+ * time, so there are more of them than processors; each is started when it is first needed.
+ *
+ * <p>What was read and is not taken by its shard yet is bounded in bytes. At the bound the readers
+ * wait.
+ */
+public final class StoreReaders {
+    private static final int GET_THREADS_OF_A_PROCESSOR = 4;
+    private static final int GET_THREADS_MAX = 64;
+    private static final int SCAN_THREADS_OF_A_PROCESSOR = 2;
+    private static final int SCAN_THREADS_MIN = 4;
+    private static final int SCAN_THREADS_MAX = 32;
+    private static final int KIB_SHIFT = 10;
+
+    private final ExecutorService getThreads;
+    private final ExecutorService scanThreads;
+    private final ScanLanes scans;
+    private final int resultKibMax;
+    private final Semaphore resultKib;
+
+    /**
+     * @param name of the node
+     * @param resultBytes that may wait for the shards
+     */
+    public StoreReaders(String name, int processors, long resultBytes) {
+        int scanners =
+                Math.clamp(
+                        (long) processors * SCAN_THREADS_OF_A_PROCESSOR,
+                        SCAN_THREADS_MIN,
+                        SCAN_THREADS_MAX);
+        int getters = Math.min(processors * GET_THREADS_OF_A_PROCESSOR, GET_THREADS_MAX);
+        this.getThreads = threads(getters, name + "-read-");
+        this.scanThreads = threads(scanners, name + "-scan-");
+        this.scans =
+                new ScanLanes(
+                        scanThreads,
+                        new ScanLanes.Threads(
+                                scanners,
+                                scanners / 2,
+                                Math.clamp(processors / 2, 1, scanners / 2)),
+                        System::nanoTime);
+        this.resultKibMax = Math.toIntExact(resultBytes >> KIB_SHIFT);
+        this.resultKib = new Semaphore(resultKibMax, true);
+    }
+
+    private static ExecutorService threads(int count, String name) {
+        return Executors.newFixedThreadPool(
+                count, Thread.ofPlatform().daemon().name(name, 0).factory());
+    }
+
+    void get(Runnable gets) {
+        getThreads.execute(gets);
+    }
+
+    /** See {@link ScanLanes}. */
+    void scan(long lane, long account, Runnable scan) {
+        scans.execute(lane, account, scan);
+    }
+
+    /** By a reader: has a loop take what was read, and waits while too much does. */
+    void deliver(EventLoop loop, long bytes, Runnable result) {
+        int kib = (int) Math.min(bytes >> KIB_SHIFT, resultKibMax);
+        if (kib == 0) {
+            loop.execute(result);
+            return;
+        }
+        resultKib.acquireUninterruptibly(kib);
+        loop.execute(() -> {
+            resultKib.release(kib);
+            result.run();
+        });
+    }
+
+    /**
+     * Drops the reads that have not begun, and waits for the others. The shards have ended before.
+     *
+     * @return false where some still run after so long
+     */
+    public boolean stop(long millisMax) {
+        // An interrupt would close the files of the change log that a reader has open.
+        scans.stop();
+        getThreads.shutdown();
+        scanThreads.shutdown();
+        resultKib.release(Integer.MAX_VALUE / 2);
+        try {
+            return getThreads.awaitTermination(millisMax, TimeUnit.MILLISECONDS)
+                    && scanThreads.awaitTermination(millisMax, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

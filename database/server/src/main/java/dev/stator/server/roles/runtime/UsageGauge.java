@@ -1,0 +1,62 @@
+package dev.stator.server.roles.runtime;
+
+import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.storageengine.disk.DiskSpace;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Measures how full and how busy a node is. By any thread. */
+public final class UsageGauge {
+    /** What was so long ago weighs a third of the present, so that a burst makes no node busy. */
+    static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Optional<FreeSpace> disk;
+    private final LongSupplier busyNanos;
+    private final LongSupplier clock;
+    private long lookedAtNanos;
+    private long busyBeforeNanos;
+    private double load;
+
+    /**
+     * @param disk empty where the node keeps all in memory
+     * @param busyNanos for how long a thread of the shards has worked since the start, on average
+     */
+    UsageGauge(Optional<FreeSpace> disk, LongSupplier busyNanos, LongSupplier clock) {
+        this.disk = disk;
+        this.busyNanos = busyNanos;
+        this.clock = clock;
+        this.lookedAtNanos = clock.getAsLong();
+    }
+
+    public static UsageGauge of(Optional<FreeSpace> disk, List<EventLoop> shards) {
+        long threads = threadsOf(shards);
+        return new UsageGauge(
+                disk,
+                () -> shards.stream().mapToLong(EventLoop::busyNanos).sum() / threads,
+                System::nanoTime);
+    }
+
+    /** Shards that share a thread count once: their busy times add up to that of the thread. */
+    static long threadsOf(List<EventLoop> shards) {
+        return shards.stream().map(EventLoop::thread).distinct().count();
+    }
+
+    public NodeUsage look() {
+        DiskSpace space = disk.map(FreeSpace::space).orElse(new DiskSpace(0, 0));
+        return new NodeUsage(space.freeBytes(), space.totalBytes(), loadPercent());
+    }
+
+    private synchronized int loadPercent() {
+        long passedNanos = clock.getAsLong() - lookedAtNanos;
+        if (passedNanos > 0) {
+            long workedNanos = busyNanos.getAsLong() - busyBeforeNanos;
+            double weight = 1 - Math.exp(-(double) passedNanos / MEMORY_NANOS);
+            load += weight * ((double) workedNanos / passedNanos - load);
+            lookedAtNanos += passedNanos;
+            busyBeforeNanos += workedNanos;
+        }
+        return Math.clamp(Math.round(100 * load), 0, 100);
+    }
+}

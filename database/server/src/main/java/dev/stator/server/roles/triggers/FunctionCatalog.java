@@ -1,0 +1,159 @@
+package dev.stator.server.roles.triggers;
+
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.server.config.CallTarget;
+import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FunctionEntry;
+import dev.stator.server.config.Functions;
+import dev.stator.server.config.QueueEntry;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
+import dev.stator.server.network.outbound.ClientConnection;
+import dev.stator.server.network.outbound.Dialer;
+import dev.stator.server.security.tls.CertificateFile;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * The functions and queues in force, which are replaced when their files change. A call keeps the
+ * entry with which it has started. Any thread may call this class.
+ */
+public final class FunctionCatalog {
+    /** An entry with the way to its server. After a reload, it equals none of before. */
+    record Reached<T>(T entry, Dialer dialer) {}
+
+    /**
+     * @param ofEndpoint reaches the functions that are not listed
+     */
+    private record InForce(
+            Functions functions, Map<CallTarget, Dialer> dialers, Optional<Dialer> ofEndpoint) {
+        Dialer dialerOf(CallTarget target) {
+            return Optional.ofNullable(dialers.get(target)).or(() -> ofEndpoint).orElseThrow();
+        }
+    }
+
+    private final Settings settings;
+    private volatile InForce inForce;
+
+    /** The files of the last reading, up to the one at which it has failed. */
+    private volatile List<Path> files = List.of();
+
+    private volatile List<Condition> conditions = List.of();
+
+    /**
+     * @throws ConfigException if a file cannot be used
+     */
+    public FunctionCatalog(Settings settings) {
+        this.settings = settings;
+        inForce = load();
+    }
+
+    /** Returns a watch that is not started yet; empty if no file can change. */
+    Optional<FileWatch> watch() {
+        return files.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new FileWatch(() -> files, this::reload));
+    }
+
+    /** Replaces everything. An invalid file throws and changes nothing. */
+    private void reload() {
+        try {
+            inForce = load();
+            conditions = List.of();
+        } catch (ConfigException refused) {
+            // Only the place leaves the node: the rest may quote a part of a secret.
+            String place = refused.line().split(": ", 2)[0];
+            conditions =
+                    List.of(
+                            new Condition(
+                                    AlarmKind.FUNCTIONS_INVALID,
+                                    "",
+                                    "the earlier functions and queues stay in force; the node's log names the fault in "
+                                            + place));
+            throw refused;
+        }
+    }
+
+    private InForce load() {
+        Set<Path> opened = new LinkedHashSet<>();
+        try {
+            settings.get(Setting.FUNCTIONS_FILE).ifPresent(opened::add);
+            Functions functions = Functions.of(settings);
+            Map<Path, SSLSocketFactory> authorities = new HashMap<>();
+            Map<CallTarget, Dialer> dialers = new HashMap<>();
+            for (CallTarget target : functions.targets()) {
+                target.authority().ifPresent(opened::add);
+                Optional<SSLSocketFactory> trust =
+                        target.authority()
+                                .map(file ->
+                                        authorities.computeIfAbsent(file, _ -> trustOf(target)));
+                dialers.put(target, dialerOf(target, trust));
+            }
+            return new InForce(
+                    functions,
+                    dialers,
+                    settings.get(Setting.LAMBDA_ENDPOINT)
+                            .map(url -> dialerOf(CallTarget.at(url), Optional.empty())));
+        } finally {
+            files = opened.stream().sorted().toList();
+        }
+    }
+
+    private static SSLSocketFactory trustOf(CallTarget target) {
+        Path file = target.authority().orElseThrow();
+        String pem = target.authorityText().orElseThrow();
+        if (pem.lastIndexOf("-----BEGIN") > pem.lastIndexOf("-----END")) {
+            throw new ConfigException(file + ": ends in the middle of a certificate");
+        }
+        return CertificateFile.trusting(CertificateFile.parse(pem, file));
+    }
+
+    private static Dialer dialerOf(CallTarget target, Optional<SSLSocketFactory> trust) {
+        return new Dialer(target.url(), ClientConnection.Route.EXTERNAL, trust, target.proxy());
+    }
+
+    /** Returns whether an account has a function, or can get one without a restart. */
+    public boolean mayHaveFunctions() {
+        return Functions.arePossible(settings);
+    }
+
+    /** Returns how many calls a function takes at once; empty if the account has no such one. */
+    public OptionalInt concurrency(String accountId, String name) {
+        return inForce.functions.find(accountId, name).stream()
+                .mapToInt(FunctionEntry::concurrency)
+                .findFirst();
+    }
+
+    /** Returns the ARNs of the queues to which the account may send. */
+    public List<String> queuesOf(String accountId) {
+        return inForce.functions.queuesOf(accountId);
+    }
+
+    Optional<Reached<FunctionEntry>> function(String accountId, String name) {
+        InForce now = inForce;
+        return now.functions
+                .find(accountId, name)
+                .map(entry -> new Reached<>(entry, now.dialerOf(entry.target())));
+    }
+
+    Optional<Reached<QueueEntry>> queue(String accountId, String arn) {
+        InForce now = inForce;
+        return now.functions
+                .findQueue(accountId, arn)
+                .map(entry -> new Reached<>(entry, now.dialerOf(entry.target())));
+    }
+
+    /** Returns a condition while the files are not in force as they are now. */
+    List<Condition> conditions() {
+        return conditions;
+    }
+}

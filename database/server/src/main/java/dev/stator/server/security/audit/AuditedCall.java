@@ -1,0 +1,451 @@
+package dev.stator.server.security.audit;
+
+import dev.stator.api.catalogue.Metering;
+import dev.stator.api.catalogue.Operation;
+import dev.stator.api.rules.Arns;
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.api.shapes.BatchExecuteStatementResponse;
+import dev.stator.interchange.json.Json;
+import dev.stator.model.admin.CapacityCall;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.ConditionKey;
+import dev.stator.model.policy.Decision;
+import dev.stator.model.policy.Principal;
+import dev.stator.model.table.CanaryAccount;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableName;
+import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.admin.OperatorRequest;
+import dev.stator.router.operations.globaltables.PeerRequest;
+import dev.stator.server.security.signature.CallerIdentity;
+import dev.stator.server.security.sts.StsForm;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers the record of one call, and adds it to the log when the work on the call ends, even if
+ * its client has gone. The first end counts, and any thread may bring it.
+ */
+public final class AuditedCall {
+    private static final Set<String> NAMES_OF_TABLES =
+            Set.of("tableName", "sourceTableName", "targetTableName");
+    private static final int LISTED_MAX = 100;
+
+    /** CloudTrail's code for a denial. */
+    private static final String DENIED = "AccessDenied";
+
+    private static final String MESSAGE_LEFT_OUT = "(may quote a value of the filter, left out)";
+
+    /**
+     * What the connection and the headers tell.
+     *
+     * @param claimedKey null unless the server knows the key: an unknown one may be a misplaced
+     *     secret
+     */
+    public record Origin(
+            String requestId,
+            String sourceIp,
+            @Nullable String userAgent,
+            @Nullable String claimedKey) {}
+
+    private final AuditLog log;
+    private final Origin origin;
+    private final Map<String, TableDescriptor> tables = new HashMap<>();
+    private final Set<String> resources = new LinkedHashSet<>();
+    private final Set<Json> denials = new LinkedHashSet<>();
+    private final Fields results = new Fields();
+    private Fields parameters = new Fields();
+    private @Nullable Operation operation;
+    private @Nullable CallerIdentity caller;
+    private @Nullable String peerRegion;
+
+    /** Only of a data call that is about a recorded table. */
+    private @Nullable ApiRequest dataRequest;
+
+    /** Only of a change. */
+    private @Nullable ApiResponse answer;
+
+    /** Whether a request to the control plane has values of items. */
+    private boolean hasValues;
+
+    private boolean writes;
+    private boolean mayChange;
+    private boolean isEnded;
+
+    /** A call that fails before its caller's policies are evaluated counts as a refusal. */
+    private boolean awaitsDecision;
+
+    /** A batch or a transaction reports a denial in its answer, and not as its error. */
+    private boolean isPartlyDenied;
+
+    private @Nullable String errorCode;
+    private @Nullable String errorMessage;
+
+    public AuditedCall(AuditLog log, Origin origin) {
+        this.log = log;
+        this.origin = origin;
+    }
+
+    /** Returns whether CloudTrail counts the operation among the data events. */
+    public static boolean isOfData(Operation operation) {
+        return operation.metering() != Metering.NONE || operation == Operation.GET_SHARD_ITERATOR;
+    }
+
+    /** Returns whether the error says that the caller is not known, or not allowed. */
+    public static boolean isRefusal(ApiError error) {
+        return error instanceof ApiError.AccessDenied
+                || error instanceof ApiError.MissingAuthenticationToken
+                || error instanceof ApiError.IncompleteSignature
+                || error instanceof ApiError.InvalidSignature
+                || error instanceof ApiError.UnrecognizedClient
+                || error instanceof ApiError.ExpiredToken;
+    }
+
+    public synchronized void isOf(Operation asked, boolean mayWrite) {
+        operation = asked;
+        writes = mayWrite;
+    }
+
+    public synchronized void isSignedBy(CallerIdentity signer) {
+        caller = signer;
+        Principal declared = signer.declared();
+        awaitsDecision = declared != null && declared.policies() != null;
+    }
+
+    /** Takes the JSON of a request to the control plane, and the members of its route. */
+    public synchronized void sends(byte[] body, int offset, int length, List<Json.Member> ofRoute) {
+        hasValues = ControlMembers.copy(body, offset, length, parameters);
+        ofRoute.forEach(member -> ControlMembers.copy(member, parameters));
+    }
+
+    /** Takes the request to assume a role. */
+    public synchronized void asks(StsForm.Assumption asked) {
+        parameters
+                .put("roleArn", asked.roleArn())
+                .put("roleSessionName", asked.sessionName())
+                .put("policy", asked.policy());
+        List<Json> tags = new ArrayList<>();
+        asked.tags()
+                .forEach((key, value) -> {
+                    parameters.put("tag:" + key, value);
+                    tags.add(new Fields().put("key", key).put("value", Fields.text(value)).json());
+                });
+        parameters.put("tags", tags);
+        asked.durationSeconds()
+                .ifPresent(it -> parameters.put("durationSeconds", new Json.Raw(it.toString())));
+    }
+
+    /** Takes the facts of an answer of STS. They must hold no secret. */
+    public synchronized void results(Map<String, String> facts) {
+        facts.forEach(results::put);
+        results.put(
+                "credentials",
+                new Fields()
+                        .put("accessKeyId", facts.get("accessKeyId"))
+                        .put("expiration", facts.get("expiration")));
+    }
+
+    /** A router is about to run this request to the control plane. */
+    public synchronized void begins(ApiRequest request) {
+        isOf(request.operation(), !request.operation().isReadOnly());
+        if (request instanceof PeerRequest(String fromRegion, PeerCall<?> call)) {
+            peerRegion = fromRegion;
+            parameters
+                    .put("tableName", call.target().tableName())
+                    .put("call", call.getClass().getSimpleName());
+        } else if (request
+                instanceof OperatorRequest(var _, CapacityCall.ConfigureThrottling call)) {
+            writes = !call.onlyReads();
+            call.numbers().entrySet().stream()
+                    .limit(LISTED_MAX)
+                    .forEach(each ->
+                            parameters.put(
+                                    ControlMembers.lowered(each.getKey()),
+                                    new Json.Raw(each.getValue().toString())));
+        }
+        mayChange = writes;
+        if (mayChange && !isOfCanary()) {
+            log.begin(this);
+        }
+    }
+
+    /** The data call uses a table whose calls are recorded. */
+    public synchronized void uses(
+            ApiRequest request, String table, @Nullable TableDescriptor found) {
+        dataRequest = request;
+        addResource(table);
+        if (found != null) {
+            tables.put(table, found);
+        }
+    }
+
+    /** Policies have allowed or denied a part of the request. */
+    public synchronized void decided(
+            ApiRequest request, AccessRequest part, Decision decision, boolean isEnforced) {
+        awaitsDecision = false;
+        if (decision.allows()) {
+            return;
+        }
+        isPartlyDenied |= isEnforced;
+        addResource(part.resource());
+        if (isOfData(request.operation()) && recordsDataOf(DataMembers.tableIn(part.resource()))) {
+            dataRequest = request;
+        }
+        if (denials.size() < LISTED_MAX) {
+            denials.add(
+                    new Fields()
+                            .put("action", part.action())
+                            .put("resource", part.resource())
+                            .put(
+                                    "effect",
+                                    decision.effect() == Decision.Effect.EXPLICIT_DENY
+                                            ? "explicitDeny"
+                                            : "implicitDeny")
+                            .put("statement", decision.statement())
+                            .put("enforced", isEnforced)
+                            .json());
+        }
+    }
+
+    private boolean recordsDataOf(String table) {
+        return caller != null && log.recordsDataOf(caller.accountId(), table);
+    }
+
+    private void addResource(String nameOrArn) {
+        if (nameOrArn.startsWith("arn:")) {
+            resources.add(nameOrArn);
+        } else if (caller != null && TableName.isValid(nameOrArn)) {
+            resources.add(Arns.arn(region(), caller.accountId(), nameOrArn));
+        }
+    }
+
+    public synchronized void answer(ApiResponse response) {
+        answer = mayChange && peerRegion == null ? response : null;
+        if (isPartlyDenied
+                && response instanceof BatchExecuteStatementResponse batch
+                && batch.isAllRefused()) {
+            errorCode = DENIED;
+            errorMessage = "A part of the request was denied, and none was served.";
+        }
+        end();
+    }
+
+    /**
+     * @param type the name of the error in the API
+     */
+    public synchronized void fail(ApiError error, String type) {
+        fail(
+                error instanceof ApiError.AccessDenied ? DENIED : type,
+                messageOf(error),
+                error instanceof ApiError.InternalServerError
+                        || error instanceof ApiError.ServiceUnavailable);
+    }
+
+    /** Leaves out what may quote a token, a signature or a value of an item. */
+    private @Nullable String messageOf(ApiError error) {
+        return switch (error) {
+            case ApiError.IncompleteSignature _ -> null;
+            case ApiError.InvalidSignature(String message) -> message.split("[\n']", 2)[0].strip();
+            case ApiError.Validation _, ApiError.Serialization _
+                    when !service().equals("dynamodb") ->
+                    null;
+            case ApiError.Validation _, ApiError.Serialization _ when hasValues -> MESSAGE_LEFT_OUT;
+            default -> isRefusal(error) || !isOfData() ? error.message() : null;
+        };
+    }
+
+    /** Ends a call with an error that is none of DynamoDB's. The message must hold no secret. */
+    public void fail(String code, @Nullable String message) {
+        fail(code, message, false);
+    }
+
+    private synchronized void fail(
+            String code, @Nullable String message, boolean mayHaveTakenEffect) {
+        mayChange &= mayHaveTakenEffect && !awaitsDecision;
+        errorCode = code;
+        errorMessage = message;
+        end();
+    }
+
+    void abandon() {
+        fail(
+                "ServerStopped",
+                "The server stopped during the call, which may have taken effect.",
+                true);
+    }
+
+    public synchronized void end() {
+        if (!isEnded && !isOfCanary()) {
+            // What has run of the request stays among the data.
+            Series series = series();
+            if (isPartlyDenied && isOfData() && !DENIED.equals(errorCode)) {
+                series = errorCode == null ? series : Series.DENIALS;
+                errorMessage =
+                        errorCode == null
+                                ? "A part of the request was denied. The rest may have been served."
+                                : errorCode;
+                errorCode = DENIED;
+            }
+            log.add(this, series, () -> record().line());
+        }
+        isEnded = true;
+        dataRequest = null;
+    }
+
+    private boolean isOfCanary() {
+        return caller != null && caller.accountId().equals(CanaryAccount.ID);
+    }
+
+    private Series series() {
+        if (mayChange) {
+            return Series.CHANGES;
+        } else if (errorCode == null
+                && (operation == Operation.ASSUME_ROLE
+                        || operation == Operation.ASSUME_ROLE_WITH_WEB_IDENTITY)) {
+            return Series.SESSIONS;
+        } else if (caller == null) {
+            return Series.UNAUTHENTICATED;
+        } else if (dataRequest != null && !DENIED.equals(errorCode)) {
+            return Series.DATA;
+        } else if (DENIED.equals(errorCode)
+                || !denials.isEmpty()
+                || (errorCode != null && awaitsDecision)) {
+            return Series.DENIALS;
+        }
+        boolean isPolled =
+                (!writes && service().equals("stator"))
+                        || operation == Operation.GET_CALLER_IDENTITY;
+        return isPolled ? Series.MONITORING : Series.CALLS;
+    }
+
+    private boolean isOfData() {
+        return operation != null && isOfData(operation);
+    }
+
+    private String service() {
+        return operation == null || operation.action().isOfMembers()
+                ? "dynamodb"
+                : operation.action().name().split(":", 2)[0];
+    }
+
+    private String region() {
+        return log.regionFor(caller == null ? "" : caller.region());
+    }
+
+    private Fields record() {
+        if (answer != null) {
+            ControlMembers.copyCreated(answer, results);
+        }
+        if (dataRequest != null) {
+            parameters = new DataMembers(this::recordsDataOf, tables).of(dataRequest);
+        }
+        for (Json.Member member : parameters.members()) {
+            if (NAMES_OF_TABLES.contains(member.name()) || member.name().endsWith("Arn")) {
+                addResource(member.value().textOr(""));
+            }
+        }
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return new Fields()
+                .put("eventVersion", Fields.EVENT_VERSION)
+                .put("userIdentity", identity())
+                .put("eventTime", Instant.now())
+                .put(
+                        "eventSource",
+                        service().equals("stator") ? "stator" : service() + ".amazonaws.com")
+                .put(
+                        "eventName",
+                        operation == null ? "Unknown" : operation.wireName().replace("Lambda", ""))
+                .put("awsRegion", region())
+                .put("sourceIPAddress", origin.sourceIp)
+                .put("userAgent", origin.userAgent)
+                .put("errorCode", errorCode)
+                .put("errorMessage", errorMessage)
+                .put("requestParameters", parameters.json())
+                .put("responseElements", results.json())
+                .put("additionalEventData", new Fields().put("denials", List.copyOf(denials)))
+                .put("requestID", origin.requestId)
+                .put("eventID", new UUID(random.nextLong(), random.nextLong()).toString())
+                .put("readOnly", !writes)
+                .put(
+                        "resources",
+                        resources.stream().limit(LISTED_MAX).map(ResourceMembers::of).toList())
+                .put("eventType", "AwsApiCall")
+                .put("apiVersion", apiVersion())
+                .put("managementEvent", !isOfData())
+                .put("recipientAccountId", caller == null ? null : caller.accountId())
+                .put("eventCategory", isOfData() ? "Data" : "Management");
+    }
+
+    /** CloudTrail appends Lambda's version to the name of the event. */
+    private @Nullable String apiVersion() {
+        return switch (operation == null ? "" : service()) {
+            case "dynamodb" -> "2012-08-10";
+            case "lambda" ->
+                    Objects.requireNonNull(operation).wireName().startsWith("Lambda")
+                            ? "20170331"
+                            : "20150331";
+            default -> null;
+        };
+    }
+
+    private Fields identity() {
+        Fields identity = new Fields();
+        if (operation == Operation.ASSUME_ROLE_WITH_WEB_IDENTITY && errorCode == null) {
+            return identity.put("type", "WebIdentityUser")
+                    .put("userName", results.json().member("subjectFromWebIdentityToken").text())
+                    .put("identityProvider", results.json().member("provider").text());
+        } else if (caller == null) {
+            return identity.put("type", "Unknown").put("accessKeyId", origin.claimedKey);
+        } else if (peerRegion != null) {
+            return identity.put("type", "AWSService").put("invokedBy", peerRegion);
+        }
+        Principal declared = caller.declared();
+        Principal principal =
+                declared != null
+                        ? declared
+                        : Principal.user(caller.accountId(), caller.accessKeyId(), true);
+        identity.put("type", principal.session() == null ? "IAMUser" : "AssumedRole")
+                .put("principalId", principal.userId())
+                .put("arn", principal.arn())
+                .put("accountId", principal.accountId())
+                .put("accessKeyId", caller.accessKeyId());
+        Principal.Session session = principal.session();
+        if (session == null) {
+            return identity.put("userName", principal.name());
+        }
+        Fields issuer =
+                new Fields()
+                        .put("type", "Role")
+                        .put("arn", principal.iamArn())
+                        .put("userName", principal.name())
+                        .put("principalId", principal.name())
+                        .put("accountId", principal.accountId());
+        Fields attributes =
+                new Fields()
+                        .put(
+                                "creationDate",
+                                session.claims().get(ConditionKey.TOKEN_ISSUE_TIME.iamName()))
+                        .put("mfaAuthenticated", "false");
+        Fields claims = new Fields();
+        new TreeMap<>(session.claims())
+                .forEach((key, value) -> claims.put(key, key.startsWith("aws:") ? null : value));
+        return identity.put(
+                "sessionContext",
+                new Fields()
+                        .put("sessionIssuer", issuer)
+                        .put("webIdFederationData", new Fields().put("attributes", claims))
+                        .put("attributes", attributes));
+    }
+}

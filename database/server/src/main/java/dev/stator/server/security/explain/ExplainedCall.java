@@ -1,0 +1,111 @@
+package dev.stator.server.security.explain;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.model.admin.PolicyCall.ExplainAccess;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.policy.Principal;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.routing.Caller;
+import dev.stator.server.endpoint.json.ApiJson;
+import dev.stator.server.endpoint.json.ParseMemory;
+import dev.stator.server.security.sts.Sessions;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads who sends which request, from what an operator has asked. A method throws an {@code
+ * ApiException} for a wrong one.
+ */
+public record ExplainedCall(ExplainAccess asked) {
+    private static final int REQUEST_BYTES_MAX = 1 << 20;
+    private static final int SESSION_TAGS_MAX = 50;
+
+    private static final Pattern SESSION =
+            Pattern.compile("arn:aws:sts::\\d{12}:assumed-role/[^/]+/(.+)");
+
+    public ApiRequest request(ApiJson json) {
+        return request(json, _ -> _ -> {});
+    }
+
+    /**
+     * @param memory gives what the parsing of so many bytes may take
+     */
+    public ApiRequest request(ApiJson json, IntFunction<ParseMemory> memory) {
+        Operation operation =
+                Arrays.stream(Operation.values())
+                        .filter(each -> each.wireName().equals(asked.operation()))
+                        .filter(each ->
+                                each.isOfLambda() || Operation.forTarget(each.target()).isPresent())
+                        .findFirst()
+                        .orElseThrow(() ->
+                                ApiException.validation(
+                                        "Operation must name an operation that policies decide on, such as GetItem"));
+        byte[] body = asked.request().getBytes(UTF_8);
+        if (body.length > REQUEST_BYTES_MAX || !json.isWellFormed(body, 0, body.length)) {
+            throw ApiException.validation(
+                    "Request must be JSON of at most " + REQUEST_BYTES_MAX + " bytes");
+        }
+        return json.read(operation, body, 0, body.length, memory.apply(body.length));
+    }
+
+    public Caller.Connection connection(Caller.Connection usual) {
+        return new Caller.Connection(
+                asked.sourceIp()
+                        .map(ip -> InetAddress.ofLiteral(ip).getHostAddress())
+                        .orElse(usual.sourceIp()),
+                asked.secureTransport().orElse(usual.isSecure()),
+                asked.sourceIp().isPresent() || usual.isOfClient());
+    }
+
+    /**
+     * @param users returns those that an access key ID or an ARN stands for
+     */
+    public Principal principal(Sessions sessions, Function<String, List<Principal>> users) {
+        Matcher session = SESSION.matcher(asked.principal());
+        return sessions.principalOf(
+                        asked.principal(),
+                        session.matches() ? session.group(1) : "session",
+                        asked.subject().orElse(""),
+                        asked.sessionPolicy().orElse(""),
+                        sessionTags())
+                .orElseGet(() -> user(users.apply(asked.principal())));
+    }
+
+    private Principal user(List<Principal> named) {
+        if (named.size() != 1) {
+            throw ApiException.validation(
+                    named.isEmpty()
+                            ? "The credentials have no such access key, user or role"
+                            : "The keys of this user have different rights: name one of them");
+        }
+        if (asked.sessionPolicy().isPresent()
+                || asked.subject().isPresent()
+                || !asked.sessionTags().isEmpty()) {
+            throw ApiException.validation(
+                    "Only a role has a session policy, session tags or a subject");
+        }
+        return named.getFirst();
+    }
+
+    private Map<String, String> sessionTags() {
+        Map<String, String> tags = new HashMap<>();
+        for (String tag : asked.sessionTags()) {
+            String[] parts = tag.split("=", 2);
+            if (parts.length < 2 || tags.size() == SESSION_TAGS_MAX) {
+                throw ApiException.validation(
+                        "SessionTags takes up to " + SESSION_TAGS_MAX + " of the form KEY=VALUE");
+            }
+            tags.put(parts[0], parts[1]);
+        }
+        return tags;
+    }
+}

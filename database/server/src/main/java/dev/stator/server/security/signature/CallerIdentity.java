@@ -1,0 +1,45 @@
+package dev.stator.server.security.signature;
+
+import dev.stator.model.policy.Principal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who sent a request.
+ *
+ * @param accountId twelve digits
+ * @param region the one that the request was signed for
+ * @param operates whether all operators' calls are allowed
+ * @param declared null unless the credentials name the caller
+ */
+public record CallerIdentity(
+        String accountId,
+        String accessKeyId,
+        String region,
+        boolean operates,
+        @Nullable Principal declared) {
+    /** The account that access keys share where any is accepted. */
+    public static final String ANY_ACCOUNT_ID = "123456789012";
+
+    private static final int ACCOUNT_DIGITS = 12;
+
+    public CallerIdentity(String accountId, String accessKeyId, String region, boolean operates) {
+        this(accountId, accessKeyId, region, operates, null);
+    }
+
+    /** Returns whether an operator's call may be allowed. The router evaluates the policies. */
+    public boolean mayOperate() {
+        return operates || (declared != null && declared.policies() != null);
+    }
+
+    /**
+     * Where any access key is accepted. One that is an account number is that account, so that test
+     * suites can run side by side.
+     */
+    static CallerIdentity ofAnyKey(String accessKeyId, String region) {
+        boolean account =
+                accessKeyId.length() == ACCOUNT_DIGITS
+                        && accessKeyId.chars().allMatch(c -> c >= '0' && c <= '9');
+        return new CallerIdentity(
+                account ? accessKeyId : ANY_ACCOUNT_ID, accessKeyId, region, true);
+    }
+}

@@ -1,0 +1,325 @@
+package dev.stator.server.security.sts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.model.policy.ConditionKey;
+import dev.stator.model.policy.Mistake;
+import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.Principal;
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.Credential;
+import dev.stator.server.config.CredentialRules;
+import dev.stator.server.config.Identities;
+import dev.stator.server.config.Issuer;
+import dev.stator.server.config.Roles;
+import dev.stator.server.endpoint.json.PolicyReader;
+import dev.stator.server.security.signature.CredentialStore;
+import dev.stator.server.security.signature.CredentialStore.AccessKey;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.crypto.Mac;
+import javax.crypto.SecretKey;
+
+/**
+ * Issues and finds temporary credentials, for one reading of the credentials. Any thread may call
+ * it.
+ *
+ * <p>No session is stored. Its token is a {@link Grant}, followed by an HMAC of that and the access
+ * key ID. Its secret is another HMAC of the same, so the token holds no secret. A session has the
+ * role's present policies, and holds only while the role would grant it again. A chained session
+ * holds only while the sessions before it would, except that it may outlast their expiry.
+ */
+public final class Sessions {
+    public static final Sessions NONE = new Sessions(ClientAccess.OPEN.identities());
+
+    /**
+     * The largest session policy fits, and the token passes proxies that allow 8 KiB for a header.
+     */
+    static final int TOKEN_LENGTH_MAX = 7_243;
+
+    private static final int CACHED_TOKEN_CHARS_MAX = 1 << 20;
+    private static final String ID_START = "ASIA";
+    private static final int ID_ACCOUNT_END = 16;
+    private static final Pattern ID = Pattern.compile(ID_START + "\\d{12}[0-9A-F]{16}");
+    private static final int MAC_LENGTH = 43;
+    private static final int SECRET_LENGTH = 40;
+    private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding();
+
+    private final Roles roles;
+    private final CredentialRules rules;
+    private final IssuerKeys issuerKeys;
+    private final Set<String> accounts;
+
+    /** When the last key of each user expires, by the user's ARN. */
+    private final Map<String, Instant> userEnds = new HashMap<>();
+
+    private final Map<String, AccessKey> cache = new ConcurrentHashMap<>();
+    private int cachedTokenChars;
+
+    record Issued(String accessKeyId, String secret, String token, Principal principal) {
+        /** Without the secret and the token. */
+        @Override
+        public String toString() {
+            return accessKeyId;
+        }
+    }
+
+    /** Creates sessions for which no keys of issuers are fetched. */
+    public Sessions(Identities identities) {
+        this(identities, new IssuerKeys());
+    }
+
+    public Sessions(Identities identities, IssuerKeys issuerKeys) {
+        this.roles = identities.roles();
+        this.rules = identities.rules();
+        this.issuerKeys = issuerKeys;
+        accounts =
+                roles.byArn().values().stream()
+                        .map(role -> role.principal().accountId())
+                        .collect(Collectors.toSet());
+        for (Credential key : identities.keys()) {
+            userEnds.merge(
+                    key.principal().arn(),
+                    key.expires().orElse(Instant.MAX),
+                    BinaryOperator.maxBy(Comparator.<Instant>naturalOrder()));
+        }
+    }
+
+    Roles roles() {
+        return roles;
+    }
+
+    IssuerKeys issuerKeys() {
+        return issuerKeys;
+    }
+
+    /** Returns when the last key of a user expires. */
+    Instant endOf(String accountId, String user) {
+        return userEnds.getOrDefault(Principal.user(accountId, user, false).arn(), Instant.MIN);
+    }
+
+    /** Returns the role, if it names the caller and has not revoked sessions of that time. */
+    Optional<Roles.Role> roleFor(String roleArn, Grant.Origin caller, Instant issued) {
+        return Optional.ofNullable(roles.byArn().get(roleArn))
+                .filter(role -> !issued.isBefore(role.revokedBefore()) && trusts(role, caller));
+    }
+
+    private boolean trusts(Roles.Role role, Grant.Origin origin) {
+        return switch (origin) {
+            case Grant.User(String name) ->
+                    role.users().contains(name)
+                            && endOf(role.principal().accountId(), name).isAfter(Instant.MIN);
+            case Grant.Web web ->
+                    role.trusts(web.issuer(), web.subject()) && audienceOf(web).isPresent();
+            case Grant.Chain(Grant caller) -> grantorOf(caller).filter(role::trusts).isPresent();
+        };
+    }
+
+    /** Returns empty if the issuer or the audience is no longer listed. */
+    private Optional<String> audienceOf(Grant.Web web) {
+        return Optional.ofNullable(roles.issuers().get(web.issuer()))
+                .map(Issuer::audiences)
+                .stream()
+                .flatMap(List::stream)
+                .filter(listed -> web.audience().isEmpty() || listed.equals(web.audience()))
+                .findFirst();
+    }
+
+    /** Returns the role of a session, if it and all earlier ones of its chain still hold. */
+    private Optional<Roles.Role> grantorOf(Grant grant) {
+        return roleFor(grant.roleArn(), grant.origin(), grant.issued())
+                .filter(role -> tagObstacle(role, grant.tags()).isEmpty());
+    }
+
+    /** Returns why the role does not allow the tags. */
+    static Optional<String> tagObstacle(Roles.Role role, SessionTags tags) {
+        if (!tags.haveOnly(role.sessionTags())) {
+            return Optional.of("the role's sessionTags do not list the tag");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the mistakes of a valid session policy.
+     *
+     * @throws StsException if it has one, and the server is strict
+     */
+    List<String> review(String policy) {
+        List<String> mistakes =
+                PolicyReader.review("", Policy.Kind.SESSION, policy, rules.regions())
+                        .review()
+                        .mistakes()
+                        .stream()
+                        .map(Mistake::line)
+                        .toList();
+        if (rules.isStrict() && !mistakes.isEmpty()) {
+            throw new StsException("MalformedPolicyDocument", mistakes.getFirst());
+        }
+        return mistakes;
+    }
+
+    Issued issue(Roles.Role role, Grant grant, int tokenLengthMin) {
+        String text = grant.encode(tokenLengthMin - MAC_LENGTH);
+        if (text.length() + MAC_LENGTH > TOKEN_LENGTH_MAX) {
+            throw new StsException(
+                    "PackedPolicyTooLarge",
+                    "The session's token with its policy and tags takes %d bytes, and %d are allowed"
+                            .formatted(text.length() + MAC_LENGTH, TOKEN_LENGTH_MAX));
+        }
+        Principal principal;
+        try {
+            principal = principal(role, grant, text);
+        } catch (IllegalArgumentException wrong) {
+            throw new StsException("MalformedPolicyDocument", String.valueOf(wrong.getMessage()));
+        }
+        String id =
+                ID_START
+                        + principal.accountId()
+                        + HexFormat.of().withUpperCase().toHexDigits(new SecureRandom().nextLong());
+        SecretKey key = roles.sessionKeys().getFirst();
+        return new Issued(id, secret(key, id, text), text + mac(key, "token", id, text), principal);
+    }
+
+    /**
+     * Returns the account that an access key ID names, without proof that there is such a session.
+     */
+    public Optional<String> accountOf(String accessKeyId) {
+        return isId(accessKeyId)
+                ? Optional.of(accessKeyId.substring(ID_START.length(), ID_ACCOUNT_END))
+                        .filter(accounts::contains)
+                : Optional.empty();
+    }
+
+    /** Returns whether a text has the form of a session's access key ID, and so is no secret. */
+    public static boolean isId(String text) {
+        return text.startsWith(ID_START) && ID.matcher(text).matches();
+    }
+
+    /** Returns the key of a session. The caller compares its token and checks its expiry. */
+    public Optional<AccessKey> find(String accessKeyId, String token) {
+        AccessKey known = cache.get(accessKeyId);
+        if (known != null || token.length() <= MAC_LENGTH || accountOf(accessKeyId).isEmpty()) {
+            return Optional.ofNullable(known);
+        }
+        String text = token.substring(0, token.length() - MAC_LENGTH);
+        byte[] given = token.substring(text.length()).getBytes(UTF_8);
+        for (SecretKey key : roles.sessionKeys()) {
+            if (MessageDigest.isEqual(
+                    given, mac(key, "token", accessKeyId, text).getBytes(UTF_8))) {
+                Grant grant = Grant.decode(text);
+                CredentialStore.Session session =
+                        new CredentialStore.Session(token, Optional.of(grant.expires()));
+                return grantorOf(grant)
+                        .map(role -> principal(role, grant, text))
+                        .map(who ->
+                                new AccessKey(
+                                        secret(key, accessKeyId, text),
+                                        who.accountId(),
+                                        Optional.of(session),
+                                        who))
+                        .map(found -> remember(accessKeyId, found, token.length()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private synchronized AccessKey remember(String accessKeyId, AccessKey key, int tokenChars) {
+        cachedTokenChars += tokenChars;
+        if (cachedTokenChars > CACHED_TOKEN_CHARS_MAX) {
+            cache.clear();
+            cachedTokenChars = tokenChars;
+        }
+        cache.put(accessKeyId, key);
+        return key;
+    }
+
+    /**
+     * Returns the principal that a session of the role would have, without issuing credentials.
+     *
+     * @param arn of the role, or of one of its sessions
+     * @param subject of a web token; empty for a session of a user
+     * @param policy empty for none
+     */
+    public Optional<Principal> principalOf(
+            String arn,
+            String sessionName,
+            String subject,
+            String policy,
+            Map<String, String> tags) {
+        return roles.named(arn)
+                .map(role ->
+                        principal(
+                                role,
+                                new Grant(
+                                        role.arn(),
+                                        sessionName,
+                                        subject.isEmpty()
+                                                ? new Grant.User("")
+                                                : new Grant.Web(role.issuer(), subject, ""),
+                                        Instant.now(),
+                                        Instant.MAX,
+                                        policy,
+                                        new SessionTags(tags, Set.of())),
+                                ""));
+    }
+
+    private Principal principal(Roles.Role role, Grant grant, String encoded) {
+        Policy policy =
+                grant.policy().isEmpty()
+                        ? null
+                        : PolicyReader.parse(
+                                "the session policy", Policy.Kind.SESSION, grant.policy());
+        Map<String, String> claims = new HashMap<>();
+        claims.put(ConditionKey.TOKEN_ISSUE_TIME.iamName(), grant.issued().toString());
+        if (grant.origin() instanceof Grant.Web web) {
+            String provider = web.issuer().replaceFirst("^https://", "");
+            audienceOf(web)
+                    .ifPresent(audience -> {
+                        claims.put(provider + ":sub", web.subject());
+                        claims.put(provider + ":aud", audience);
+                    });
+        }
+        Principal own = role.principal();
+        Map<String, String> tags = new HashMap<>(grant.tags().values());
+        tags.putAll(own.tags());
+        return new Principal(
+                own.accountId(),
+                own.name(),
+                tags,
+                own.policies(),
+                new Principal.Session(grant.sessionName(), policy, claims, role.path(), encoded),
+                false);
+    }
+
+    private static String secret(SecretKey key, String accessKeyId, String grant) {
+        return mac(key, "secret", accessKeyId, grant).substring(0, SECRET_LENGTH);
+    }
+
+    /** Covers the form, so that a token is invalid on a node that cannot read its grant. */
+    private static String mac(SecretKey key, String purpose, String accessKeyId, String grant) {
+        try {
+            Mac mac = Mac.getInstance(key.getAlgorithm());
+            mac.init(key);
+            return BASE64.encodeToString(
+                    mac.doFinal(
+                            String.join("\n", Grant.formOf(grant), purpose, accessKeyId, grant)
+                                    .getBytes(UTF_8)));
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("every Java has HmacSHA256", missing);
+        }
+    }
+}

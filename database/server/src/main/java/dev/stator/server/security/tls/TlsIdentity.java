@@ -1,0 +1,75 @@
+package dev.stator.server.security.tls;
+
+import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.TlsFiles;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.security.cert.CertificateException;
+import java.time.Instant;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The certificate that connections are offered, and its key. Both may be replaced at any time:
+ * connections that are open go on with what they began with. Safe for use by any thread.
+ */
+public final class TlsIdentity {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
+    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+
+    private final TlsFiles files;
+    private volatile SslContext context;
+    private volatile Instant end;
+
+    /**
+     * Reads the files.
+     *
+     * @throws ConfigException if they cannot be used
+     */
+    public TlsIdentity(TlsFiles files) {
+        this.files = files;
+        KeyedCertificate own = KeyedCertificate.read(files);
+        this.context = load(files, own);
+        this.end = own.certificate().getNotAfter().toInstant();
+    }
+
+    /**
+     * Takes the files as they are now for all connections to come.
+     *
+     * @throws ConfigException if they cannot be used; then everything stays as it was
+     */
+    public void read() {
+        KeyedCertificate own = KeyedCertificate.read(files);
+        context = load(files, own);
+        end = own.certificate().getNotAfter().toInstant();
+    }
+
+    /** Returns when the certificate that is offered expires. */
+    public Instant end() {
+        return end;
+    }
+
+    /** What the next connection is to be offered. */
+    public SslContext context() {
+        return context;
+    }
+
+    private static SslContext load(TlsFiles files, KeyedCertificate own) {
+        try {
+            own.certificate().checkValidity();
+        } catch (CertificateException outOfTime) {
+            LOG.warn("{}: clients will refuse it: {}", files.certificate(), outOfTime.toString());
+        }
+        try {
+            return SslContextBuilder.forServer(own.key(), own.chain())
+                    .sslProvider(SslProvider.JDK)
+                    .protocols(PROTOCOLS)
+                    .build();
+        } catch (SSLException unusable) {
+            throw new ConfigException(
+                    files.certificate() + ": cannot be used: " + unusable.getMessage());
+        }
+    }
+}

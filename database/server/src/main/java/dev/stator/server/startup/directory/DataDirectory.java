@@ -1,0 +1,94 @@
+package dev.stator.server.startup.directory;
+
+import dev.stator.bootstrap.join.IdentityFiles;
+import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The locked data directory of a starting node. It undoes the writes of a refused start. */
+public final class DataDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
+    private final FileDisk disk;
+
+    /** The directory and those of its parents that this start has created, innermost first. */
+    private final List<Path> created;
+
+    /** Is present once a run may have written to the directory. */
+    private Optional<IdentityFiles.Before> before = Optional.empty();
+
+    private DataDirectory(FileDisk disk, List<Path> created) {
+        this.disk = disk;
+        this.created = created;
+    }
+
+    /** Locks a directory, and creates it where it is missing. */
+    public static DataDirectory lock(Path path) throws IOException {
+        List<Path> missing = new ArrayList<>();
+        for (Path each = path.toAbsolutePath().normalize();
+                each != null && Files.notExists(each);
+                each = each.getParent()) {
+            missing.add(each);
+        }
+        return new DataDirectory(FileDisk.open(path), missing);
+    }
+
+    Path path() {
+        return disk.path();
+    }
+
+    public Disk disk() {
+        return disk;
+    }
+
+    public IdentityFiles identityFiles() {
+        return new IdentityFiles(disk);
+    }
+
+    /** Saves the state that {@link #restore} needs. Call it before the first write of a run. */
+    void noteStateBeforeRun() throws IOException {
+        before = Optional.of(identityFiles().beforeRun());
+    }
+
+    /**
+     * Restores the directory to its state before the start, and releases it. Call it only if no
+     * other node has heard of the run: such a node would take the directory for an older copy.
+     *
+     * @param isRefused whether it is certain that no cluster has accepted a new identity
+     */
+    public void restore(boolean isRefused) {
+        // A stop interrupts the start, and a file closes when an interrupted thread uses it.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            if (before.isPresent()) {
+                identityFiles().undoRun(before.get(), isRefused);
+            }
+            disk.closeWithoutTrace();
+            for (Path directory : created) {
+                Files.delete(directory);
+            }
+        } catch (DirectoryNotEmptyException inUse) {
+            LOG.debug("{} stays: it is not empty", inUse.getFile());
+        } catch (IOException e) {
+            LOG.warn("{} keeps traces of this start: {}", path(), StartFailures.describe(e));
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        disk.close();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.stator.server.startup.directory;
+
+import dev.stator.server.roles.runtime.Room;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.DiskFile;
+import dev.stator.storageengine.disk.ForwardingDisk;
+import dev.stator.storageengine.disk.ForwardingFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * A directory whose writes, on a full disk, first use up the reserve and then wait. So the node's
+ * log only pauses: nothing is promised or acknowledged meanwhile, while leases and reads go on.
+ *
+ * <p>A write that found no room is retried as a whole, with the same content at the same position.
+ * A sync is not retried, because the content of the device is unknown after a failed one.
+ */
+final class WaitingDisk extends ForwardingDisk {
+    private final Room room;
+
+    WaitingDisk(Disk disk, Room room) {
+        super(disk);
+        this.room = room;
+    }
+
+    /** Wraps a file so that its writes wait for room. */
+    @Override
+    protected DiskFile opened(DiskFile file) {
+        return new WaitingFile(file);
+    }
+
+    @Override
+    public DiskFile create(String name) throws IOException {
+        return room.forFiles(disk, () -> super.create(name));
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        room.forFiles(
+                disk,
+                () -> {
+                    disk.rename(from, to);
+                    return to;
+                });
+    }
+
+    @Override
+    public Disk subdirectory(String name) throws IOException {
+        return new WaitingDisk(room.forFiles(disk, () -> disk.subdirectory(name)), room);
+    }
+
+    private final class WaitingFile extends ForwardingFile {
+        WaitingFile(DiskFile file) {
+            super(file);
+        }
+
+        @Override
+        public void write(ByteBuffer source, long position) throws IOException {
+            int start = source.position();
+            room.forFiles(
+                    disk,
+                    () -> {
+                        file.write(source.position(start), position);
+                        return source;
+                    });
+        }
+    }
+}

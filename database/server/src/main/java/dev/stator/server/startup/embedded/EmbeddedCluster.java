@@ -1,0 +1,211 @@
+package dev.stator.server.startup.embedded;
+
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.Functions;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
+import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.endpoint.ClientListener;
+import dev.stator.server.endpoint.Routers;
+import dev.stator.server.endpoint.http.ApiHandler;
+import dev.stator.server.endpoint.http.PeerAccess;
+import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.monitoring.metrics.MetricsEndpoint;
+import dev.stator.server.roles.buckets.Buckets;
+import dev.stator.server.roles.node.NodeRuntime;
+import dev.stator.server.roles.node.ProcessMemory;
+import dev.stator.server.roles.runtime.SharedClock;
+import dev.stator.server.security.audit.AuditLog;
+import dev.stator.server.security.sts.IssuerKeys;
+import dev.stator.server.startup.launch.RunningServer;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.storageengine.store.RocksPartitionStore;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * The process of {@code stator start}: one cluster, or one for each region, behind one HTTP
+ * endpoint and within one memory budget.
+ */
+public final class EmbeddedCluster implements RunningServer {
+    private final List<EmbeddedRegion> regions = new ArrayList<>();
+    private final List<String> warnings;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile Optional<String> stopReason = Optional.empty();
+    private final ClientListener http;
+    private final Optional<MetricsEndpoint> metrics;
+
+    public EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
+        Settings settings = config.settings();
+        List<RegionPlan> plans = RegionPlan.of(config);
+        MemoryBudget memory =
+                ProcessMemory.budget(
+                                EmbeddedConfig.ZONES.size() * plans.size(),
+                                config.data() instanceof DataLocation.Directory)
+                        .withFunctions(Functions.arePossible(settings))
+                        .withPeers(!plans.getFirst().peers().isEmpty());
+        var host = new EmbeddedRegion.Host(settings, memory, Buckets.of(config), new SharedClock());
+        this.warnings = RegionPlan.warningsOf(config);
+        Thread loader =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("load-native")
+                        .start(RocksPartitionStore::loadNativeLibrary);
+        try {
+            checkListeners(config, plans);
+            for (RegionPlan plan : plans) {
+                regions.add(new EmbeddedRegion(plan, host));
+            }
+            EmbeddedHandler handler = new EmbeddedHandler(routersOf(settings), config);
+            this.http = listen(config, memory, handler);
+            loader.join();
+            for (EmbeddedRegion region : regions) {
+                region.startNodes(http, this::allStopped);
+            }
+            this.metrics = tellMetrics(settings);
+            for (EmbeddedRegion region : regions) {
+                region.awaitReadiness();
+            }
+            if (config.seed().isPresent()) {
+                regions.getFirst().seed(config.seed().get(), regions);
+            }
+            handler.seeded();
+            Endpoint bound = new Endpoint(config.http().host(), http.address().getPort());
+            for (int i = 0; i < regions.size(); i++) {
+                regions.get(i).startWatch(http, bound, i);
+            }
+        } catch (StartException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * Checks the ports. If the same server runs already, the error names its directory, not its
+     * port.
+     */
+    private static void checkListeners(EmbeddedConfig config, List<RegionPlan> plans)
+            throws StartException {
+        try {
+            StartFailures.checkListeners(
+                    config.http(), config.access(), config.settings().get(Setting.METRICS));
+        } catch (StartException cannotListen) {
+            for (RegionPlan plan : plans) {
+                new ZoneDirectories(plan.data()).refuseIfInUse();
+            }
+            throw cannotListen;
+        }
+    }
+
+    private ApiHandler routersOf(Settings settings) {
+        List<Routers> routers = regions.stream().map(EmbeddedRegion::routers).toList();
+        List<String> names = settings.get(Setting.REGIONS);
+        return names.isEmpty() ? routers.getFirst() : new RegionHandler(names, routers);
+    }
+
+    private ClientListener listen(EmbeddedConfig config, MemoryBudget memory, ApiHandler handler)
+            throws StartException {
+        List<PeerAccess> peers =
+                regions.stream().flatMap(region -> region.link().accesses().stream()).toList();
+        List<String> names = config.settings().get(Setting.REGIONS);
+        ClientListener listener =
+                ClientListener.start(
+                        config.http(),
+                        config.access(),
+                        memory,
+                        new ClientListener.Served(
+                                handler, Optional.empty(), peers, names, auditLog(config)),
+                        Optional.empty());
+        regions.forEach(region -> region.routers().follow(listener.keys()));
+        Optional<Path> saved =
+                config.data() instanceof DataLocation.Directory(Path data)
+                        ? Optional.of(data.resolve(IssuerKeys.DIRECTORY))
+                        : Optional.empty();
+        listener.keys().issuerKeys().start(() -> saved);
+        if (!names.isEmpty()) {
+            regions.forEach(region -> region.link().reachPeersAt(listener.ownUrl()));
+        }
+        return listener;
+    }
+
+    private static AuditLog auditLog(EmbeddedConfig config) {
+        Optional<Path> directory = config.settings().get(Setting.AUDIT_LOG_DIR);
+        if (directory.isEmpty() && config.data() instanceof DataLocation.Directory(Path data)) {
+            directory = Optional.of(data.resolve(AuditLog.DIRECTORY));
+        }
+        return new AuditLog(directory, config.settings(), config.access());
+    }
+
+    private Optional<MetricsEndpoint> tellMetrics(Settings settings) throws StartException {
+        ProcessMetrics own =
+                new ProcessMetrics(
+                        http, all -> regions.forEach(region -> region.addMetrics(all, http)));
+        regions.forEach(region -> region.diagnoseBy(own));
+        Optional<Endpoint> endpoint = settings.get(Setting.METRICS);
+        return endpoint.isPresent() ? Optional.of(own.listen(endpoint.get())) : Optional.empty();
+    }
+
+    private void allStopped(String reason) {
+        stopReason = Optional.of(reason);
+        stopped.countDown();
+    }
+
+    /** Returns the current nodes of the first region. */
+    List<NodeRuntime> nodes() {
+        return regions.getFirst().nodes();
+    }
+
+    @Override
+    public InetSocketAddress httpAddress() {
+        return http.address();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> metricsAddress() {
+        return metrics.map(MetricsEndpoint::address);
+    }
+
+    @Override
+    public List<String> warnings() {
+        return Stream.concat(
+                        warnings.stream(),
+                        regions.stream().flatMap(region -> region.warnings().stream()))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> awaitStop() throws InterruptedException {
+        stopped.await();
+        return stopReason;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // A failed start calls this before all fields are set.
+    public synchronized void close() {
+        if (!closing.compareAndSet(false, true)) {
+            return;
+        }
+        regions.forEach(EmbeddedRegion::stopConsumers);
+        if (metrics != null) {
+            metrics.ifPresent(MetricsEndpoint::close);
+        }
+        if (http != null) {
+            http.finish();
+        }
+        regions.forEach(EmbeddedRegion::stopNodes);
+        if (http != null) {
+            http.close();
+        }
+        stopped.countDown();
+    }
+}

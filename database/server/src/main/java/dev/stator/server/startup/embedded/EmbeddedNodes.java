@@ -1,0 +1,362 @@
+package dev.stator.server.startup.embedded;
+
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+import dev.stator.server.config.Settings;
+import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.roles.archive.ProcessArchive;
+import dev.stator.server.roles.node.LocalTransport;
+import dev.stator.server.roles.node.NodeRuntime;
+import dev.stator.server.roles.runtime.ClusterNews;
+import dev.stator.server.roles.runtime.FreeSpace;
+import dev.stator.server.roles.runtime.IndexProgress;
+import dev.stator.server.roles.runtime.JobPorts;
+import dev.stator.server.roles.runtime.KnownThrottling;
+import dev.stator.server.roles.runtime.LoopHost;
+import dev.stator.server.roles.runtime.NodePlan;
+import dev.stator.server.roles.runtime.ProcessMeter;
+import dev.stator.server.roles.runtime.RouterCaches;
+import dev.stator.server.startup.directory.NodeFiles;
+import dev.stator.server.startup.embedded.SideBySide.Outcome;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.storageengine.disk.DirectoryLockedException;
+import dev.stator.storageengine.disk.DiskSpace;
+import dev.stator.storageengine.store.SharedVectorCache;
+import dev.stator.storagenode.vector.VectorCache;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The nodes of an embedded cluster. If one fails, the others keep running. A node that failed on a
+ * full disk restarts when there is room: its directory is intact, and the other nodes have what it
+ * missed.
+ */
+final class EmbeddedNodes implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNodes.class);
+
+    private static final long LOOK_FOR_ROOM_MILLIS = 500;
+    private static final long RAISE_LEVEL_SECONDS = 10;
+
+    /**
+     * The resources that the nodes share.
+     *
+     * @param threads run the loops of the nodes, which are assigned round-robin
+     * @param shards the number of shards of each node
+     */
+    record Shared(
+            LocalTransport transport,
+            RouterCaches caches,
+            IndexProgress indexes,
+            List<? extends LoopHost> threads,
+            int shards,
+            MemoryBudget memory,
+            Settings settings,
+            ProcessArchive archive,
+            JobPorts jobs,
+            KnownThrottling throttling,
+            ProcessMeter meter) {}
+
+    private final ZoneDirectories zones;
+    private final Genesis genesis;
+    private final Shared shared;
+    private final VectorCache vectors;
+    private final Consumer<String> allStopped;
+
+    /** The running and the stopped nodes. A restarted node replaces its predecessor. */
+    private final List<NodeRuntime> nodes = new CopyOnWriteArrayList<>();
+
+    private final List<Thread> restarts = new ArrayList<>();
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final CountDownLatch levelRaised = new CountDownLatch(1);
+    private final ClusterNews news =
+            new ClusterNews.OfOneProcess(level -> {
+                if (level == FeatureLevel.HIGHEST) {
+                    levelRaised.countDown();
+                }
+            });
+    private int stoppedForGood;
+
+    /**
+     * @param allStopped receives the reason when the last node has stopped for good
+     */
+    EmbeddedNodes(
+            ZoneDirectories zones, Genesis genesis, Shared shared, Consumer<String> allStopped) {
+        this.zones = zones;
+        this.genesis = genesis;
+        this.shared = shared;
+        this.vectors = SharedVectorCache.soft(shared.memory().vectorCacheBytes());
+        this.allStopped = allStopped;
+    }
+
+    /** Returns a live view of the nodes, which reflects restarts. */
+    List<NodeRuntime> all() {
+        return nodes;
+    }
+
+    void start() throws StartException, InterruptedException {
+        List<Genesis.Founder> members =
+                genesis.members().stream()
+                        .filter(member -> zones.files().containsKey(member.name()))
+                        .toList();
+        Map<Genesis.Founder, IOException> failures = new LinkedHashMap<>();
+        SideBySide.open(members, member -> open(member, filesOf(member)))
+                .forEach((member, outcome) -> {
+                    switch (outcome) {
+                        case Outcome.Opened<NodeRuntime>(var node) -> nodes.add(node);
+                        case Outcome.Failed<NodeRuntime>(var cause) -> failures.put(member, cause);
+                    }
+                });
+        for (Map.Entry<Genesis.Founder, IOException> failure : failures.entrySet()) {
+            String zone = failure.getKey().name();
+            if (!StartFailures.isDamage(failure.getValue())) {
+                throw StartFailures.ofDirectory(zones.directory(zone), failure.getValue());
+            }
+            zones.lose(zone, String.valueOf(failure.getValue().getMessage()));
+        }
+        for (Genesis.Founder member : genesis.members()) {
+            if (zones.isVacant(member.name())) {
+                fill(member);
+            }
+        }
+        nodes.forEach(shared.transport()::add);
+        nodes.forEach(NodeRuntime::start);
+    }
+
+    /**
+     * Waits until the system group has stored the newest feature level, so that the first request
+     * finds every feature. A cluster that cannot write starts all the same.
+     */
+    void awaitLevel() throws InterruptedException {
+        if (!levelRaised.await(RAISE_LEVEL_SECONDS, TimeUnit.SECONDS)) {
+            LOG.warn("feature level {} is not confirmed yet", FeatureLevel.HIGHEST);
+        }
+    }
+
+    /**
+     * Restores the identity of a member with an emptied directory from what the other nodes know.
+     */
+    private void fill(Genesis.Founder member) throws StartException {
+        try {
+            long lastGroup = nodes.stream().mapToLong(NodeRuntime::lastGroup).max().orElseThrow();
+            RunHistory lastRun =
+                    nodes.stream()
+                            .flatMap(other -> other.lastRunOf(member.node()).stream())
+                            .max(Comparator.comparingLong(RunHistory::incarnation))
+                            .orElseThrow(() -> new IOException("no other zone knows it"));
+            NodeFiles files = zones.fill(member, genesis, lastRun, lastGroup);
+            for (NodeRuntime other : nodes) {
+                if (!other.admit(member.node(), files.runs())) {
+                    throw new IOException(other.name() + " has seen a later start of it");
+                }
+            }
+            NodeRuntime node = open(member, files);
+            nodes.add(node);
+            zones.markUnfilled(member.name());
+        } catch (IOException e) {
+            zones.lose(member.name(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private NodeFiles filesOf(Genesis.Founder member) {
+        return Objects.requireNonNull(zones.files().get(member.name()));
+    }
+
+    private NodeRuntime open(Genesis.Founder member, NodeFiles files) throws IOException {
+        List<ClusterNode> cluster = genesis.nodes();
+        // MemDS and auto-admin come last, and so share the thread of the first shard.
+        int first = genesis.members().indexOf(member) * shared.shards();
+        Iterator<? extends LoopHost> threads =
+                IntStream.rangeClosed(0, shared.shards())
+                        .mapToObj(loop ->
+                                shared.threads()
+                                        .get(
+                                                (first + loop % shared.shards())
+                                                        % shared.threads().size()))
+                        .iterator();
+        NodePlan plan =
+                new NodePlan(
+                        "node-" + member.name(),
+                        member.node(),
+                        cluster,
+                        shared.shards(),
+                        Timing.DEFAULT,
+                        shared.caches(),
+                        Optional.of(shared.indexes()),
+                        news,
+                        shared.memory(),
+                        shared.settings(),
+                        Optional.of(shared.archive().accessOf(genesis.clusterId())),
+                        shared.jobs(),
+                        shared.throttling(),
+                        shared.meter(),
+                        vectors);
+        // All nodes are of one version, so the newest level is in force from the start.
+        files.raise(FeatureLevel.HIGHEST);
+        return new NodeRuntime(
+                plan,
+                files,
+                shared.transport(),
+                _ -> threads.next(),
+                cause -> stopped(member, cause));
+    }
+
+    /** Handles the failure of a node. It runs on a thread of that node. */
+    private synchronized void stopped(Genesis.Founder member, Throwable cause) {
+        shared.transport().remove(member.node());
+        if (isClosing()) {
+            return;
+        }
+        if (DiskSpace.isExhaustedBy(cause)) {
+            LOG.error("the node of zone {} has stopped until its disk has room", member.zone());
+            restarts.add(
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("node-" + member.name() + "-restart")
+                            .start(() -> startAgain(member)));
+        } else {
+            stayStopped(member, cause);
+        }
+    }
+
+    private boolean isClosing() {
+        return closing.getCount() == 0;
+    }
+
+    private synchronized void stayStopped(Genesis.Founder member, Throwable cause) {
+        stoppedForGood++;
+        LOG.error(
+                "the node of zone {} has stopped; {} of {} continue",
+                member.zone(),
+                nodes.size() - stoppedForGood,
+                nodes.size());
+        if (stoppedForGood == nodes.size()) {
+            allStopped.accept("all nodes have stopped, the last one because of " + cause);
+        }
+    }
+
+    private void startAgain(Genesis.Founder member) {
+        NodeRuntime before =
+                nodes.stream()
+                        .filter(node -> node.nodeId().equals(member.node()))
+                        .findFirst()
+                        .orElseThrow();
+        before.close(); // The call waits until the node's files are closed.
+        FreeSpace space = FreeSpace.of(zones.directory(member.name()));
+        boolean isOver = false;
+        while (!isOver && !awaitClosing()) {
+            try {
+                if (!space.isLow()) {
+                    replace(before, member);
+                    isOver = true;
+                }
+            } catch (IOException | RuntimeException e) {
+                if (!mayPass(e) && !isClosing()) {
+                    stayStopped(member, e);
+                    isOver = true;
+                }
+            }
+        }
+    }
+
+    /** Returns whether a failed restart may succeed later. */
+    static boolean mayPass(Exception failure) {
+        // The node's predecessor may not have closed the directory yet.
+        return failure instanceof DirectoryLockedException || DiskSpace.isExhaustedBy(failure);
+    }
+
+    /** Waits for one polling interval, and returns whether the cluster is closing. */
+    private boolean awaitClosing() {
+        try {
+            return closing.await(LOOK_FOR_ROOM_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    private void replace(NodeRuntime before, Genesis.Founder member) throws IOException {
+        NodeFiles files = NodeFiles.open(zones.directory(member.name()));
+        NodeRuntime node;
+        try {
+            for (NodeRuntime other : nodes) {
+                // The other nodes record the run, as at any start, to detect an older copy later.
+                if (other.isRunning() && !other.admit(member.node(), files.runs())) {
+                    throw new IOException(other.name() + " has seen a later start of it");
+                }
+            }
+            node = open(member, files);
+        } catch (IOException | RuntimeException e) {
+            ZoneDirectories.closeQuietly(files);
+            throw e;
+        }
+        if (begin(node, before)) {
+            LOG.warn("the node of zone {} runs again", member.zone());
+        } else {
+            node.close();
+        }
+    }
+
+    /** Starts a node in place of its predecessor. Returns false if the cluster is closing. */
+    private synchronized boolean begin(NodeRuntime node, NodeRuntime before) {
+        if (isClosing()) {
+            return false;
+        }
+        Invariants.check(
+                !before.isRunning() && before.nodeId().equals(node.nodeId()),
+                "a node is to replace one that runs, or that has another identity",
+                before.nodeId(),
+                node.nodeId());
+        nodes.set(nodes.indexOf(before), node);
+        shared.transport().add(node);
+        node.start();
+        return true;
+    }
+
+    @Override
+    public void close() {
+        List<Thread> ending;
+        synchronized (this) {
+            closing.countDown();
+            ending = List.copyOf(restarts);
+        }
+        nodes.forEach(NodeRuntime::close);
+        for (Thread restart : ending) {
+            restart.interrupt(); // It may wait for room.
+            awaitEnd(restart); // The restart may have opened a directory again.
+        }
+        Set<NodeId> ofNodes = nodes.stream().map(NodeRuntime::nodeId).collect(Collectors.toSet());
+        zones.files().values().stream()
+                .filter(files -> !ofNodes.contains(files.nodeId()))
+                .forEach(ZoneDirectories::closeQuietly);
+    }
+
+    private static void awaitEnd(Thread thread) {
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

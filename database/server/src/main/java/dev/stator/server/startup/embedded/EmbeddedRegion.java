@@ -1,0 +1,335 @@
+package dev.stator.server.startup.embedded;
+
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.server.config.Credential;
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.SeedConfig;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
+import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.endpoint.ClientListener;
+import dev.stator.server.endpoint.Routers;
+import dev.stator.server.monitoring.ArchiveMetrics;
+import dev.stator.server.monitoring.CertificateMetrics;
+import dev.stator.server.monitoring.FaultWatch;
+import dev.stator.server.monitoring.HealthWatch;
+import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.MetricRecorder;
+import dev.stator.server.monitoring.OutageWatch;
+import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.monitoring.ScrubMetrics;
+import dev.stator.server.monitoring.StoreMetrics;
+import dev.stator.server.monitoring.availability.Diagnostics;
+import dev.stator.server.monitoring.availability.Watch;
+import dev.stator.server.monitoring.availability.WatchMetrics;
+import dev.stator.server.monitoring.metrics.Scrape;
+import dev.stator.server.roles.archive.ProcessArchive;
+import dev.stator.server.roles.buckets.Buckets;
+import dev.stator.server.roles.globaltables.RegionLinks;
+import dev.stator.server.roles.globaltables.Site;
+import dev.stator.server.roles.node.LocalTransport;
+import dev.stator.server.roles.node.NodeRuntime;
+import dev.stator.server.roles.node.ShardCount;
+import dev.stator.server.roles.runtime.IndexProgress;
+import dev.stator.server.roles.runtime.JobPorts;
+import dev.stator.server.roles.runtime.KnownThrottling;
+import dev.stator.server.roles.runtime.LoopHost;
+import dev.stator.server.roles.runtime.LoopThread;
+import dev.stator.server.roles.runtime.RouterCaches;
+import dev.stator.server.roles.runtime.RouterClocks;
+import dev.stator.server.roles.runtime.SharedClock;
+import dev.stator.server.roles.triggers.FunctionCatalog;
+import dev.stator.server.roles.triggers.Triggers;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailure;
+import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.server.startup.seed.SeedException;
+import io.netty.channel.DefaultEventLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Three nodes in three zones, with their routers, consumers and alarms. If one node fails, the
+ * others keep running. Its owner calls the steps of the start and of the stop in their order here.
+ */
+final class EmbeddedRegion {
+    /** Names a process without regions in its history and its alarms. */
+    private static final String NAME = "embedded";
+
+    private static final long INDEX_POLL_MILLIS = 10;
+    private static final int INDEX_POLLS_MAX = 3_000;
+
+    private final long startedNanos = System.nanoTime();
+    private final RegionPlan plan;
+    private final Host host;
+    private final ZoneDirectories zones;
+    private final ProcessArchive archive;
+    private final KnownThrottling throttling;
+    private final IndexProgress indexes = new IndexProgress();
+    private final LocalTransport transport = new LocalTransport();
+    private final DefaultEventLoop watchLoop = new DefaultEventLoop();
+    private final Watch watch;
+    private final OutageWatch outages;
+    private final RegionLinks link;
+    private final Genesis genesis;
+    private final Routers routers;
+    private final Triggers triggers;
+    private @Nullable EmbeddedNodes nodes;
+    private @Nullable HealthWatch health;
+
+    /** What the regions of a process share. */
+    record Host(
+            Settings settings, MemoryBudget memory, Optional<Buckets> buckets, SharedClock clock) {}
+
+    /** Opens the directories. */
+    EmbeddedRegion(RegionPlan plan, Host host) throws StartException, InterruptedException {
+        this.plan = plan;
+        this.host = host;
+        FunctionCatalog functions = new FunctionCatalog(host.settings);
+        watch = new Watch(plan.name().orElse(NAME));
+        outages = new OutageWatch(watch.measures()::add);
+        archive = ProcessArchive.ofEmbedded(host.settings, plan.data(), host.memory);
+        throttling = new KnownThrottling(host.settings.get(Setting.THROTTLING));
+
+        zones = new ZoneDirectories(plan.data());
+        genesis = zones.open();
+        routers =
+                new Routers(
+                                genesis.nodes().getFirst().node(),
+                                genesis.nodes(),
+                                plan.access(),
+                                true,
+                                this::sendOfRouter,
+                                () -> RouterClocks.of(host.clock.get()),
+                                throttling,
+                                () -> FeatureLevel.HIGHEST,
+                                host.memory)
+                        .offering(functions, host.buckets, this::mappingChanged);
+        link =
+                new RegionLinks(
+                        plan.access().regionName(),
+                        plan.data() instanceof DataLocation.Directory(Path root)
+                                ? Site.ofDirectory(root)
+                                : Site.unique(),
+                        plan.peers(),
+                        host.memory,
+                        () -> FeatureLevel.HIGHEST,
+                        routers::ofLink);
+        routers.use(link::peersFor);
+        transport.routeRoutersTo(routers);
+        triggers =
+                new Triggers(
+                        functions,
+                        host.buckets,
+                        host.memory,
+                        () -> FeatureLevel.HIGHEST,
+                        routers::ofTriggers);
+    }
+
+    private void mappingChanged() {
+        triggers.look();
+    }
+
+    private void sendOfRouter(Envelope envelope) {
+        if (Watch.isAsked(envelope)) {
+            watch.answer(envelope, transport);
+        } else {
+            transport.send(envelope);
+        }
+    }
+
+    Routers routers() {
+        return routers;
+    }
+
+    RegionLinks link() {
+        return link;
+    }
+
+    /** Returns the current nodes. A restarted node replaces its predecessor. */
+    List<NodeRuntime> nodes() {
+        return Objects.requireNonNull(nodes).all();
+    }
+
+    private HealthWatch health() {
+        return Objects.requireNonNull(health);
+    }
+
+    /**
+     * @param allStopped receives the reason when the last node has stopped for good
+     */
+    void startNodes(ClientListener http, Consumer<String> allStopped)
+            throws StartException, InterruptedException {
+        nodes =
+                new EmbeddedNodes(
+                        zones, genesis, shared(http), reason -> allStopped.accept(named(reason)));
+        nodes.start();
+        NodeList all = new NodeList(0, genesis.nodes());
+        Hearing hearing =
+                new Hearing(
+                        () -> all,
+                        id ->
+                                nodes().stream()
+                                        .anyMatch(node ->
+                                                node.nodeId().equals(id) && node.isRunning()),
+                        _ -> false);
+        health =
+                new HealthWatch(
+                        plan.name().map(name -> "the region " + name).orElse("this process"),
+                        nodes(),
+                        hearing,
+                        (request, then) -> routers.administer(watchLoop, request, then));
+    }
+
+    /**
+     * Returns what the nodes share. All routers are in this process, so they see a changed table as
+     * soon as a MemDS node confirms it.
+     */
+    private EmbeddedNodes.Shared shared(ClientListener http) {
+        int shards = ShardCount.ofEmbedded(Runtime.getRuntime().availableProcessors());
+        return new EmbeddedNodes.Shared(
+                transport,
+                new RouterCaches(routers::tablesChanged, 0),
+                indexes,
+                nodeThreads(http.threads(), shards),
+                shards,
+                host.memory,
+                host.settings,
+                archive,
+                new JobPorts(routers.loads(watchLoop), host.buckets),
+                throttling,
+                routers.meter());
+    }
+
+    /**
+     * Returns the threads of the nodes. HTTP takes half of the processors. If that is a single
+     * thread, it runs the nodes too.
+     */
+    private List<? extends LoopHost> nodeThreads(List<LoopHost> ofHttp, int shards) {
+        List<? extends LoopHost> threads =
+                ofHttp.size() == 1 ? ofHttp : LoopThread.forNodesOfOneProcess(shards);
+        return threads.stream().map(thread -> thread.withClock(host.clock)).toList();
+    }
+
+    void awaitReadiness() throws InterruptedException {
+        routers.awaitReadiness();
+        Objects.requireNonNull(nodes).awaitLevel();
+        health().start();
+        triggers.start(Optional.empty()); // A seed waits until its triggers read.
+        link.start(); // It also waits for its replicas.
+    }
+
+    /**
+     * Loads the seed before any client is served. The next start completes an interrupted load.
+     *
+     * @param regions all of this process, this one first
+     */
+    void seed(SeedConfig seed, List<EmbeddedRegion> regions)
+            throws StartException, InterruptedException {
+        List<Credential> credentials = plan.access().credentials();
+        String account =
+                credentials.isEmpty()
+                        ? Credential.DEFAULT_ACCOUNT_ID
+                        : credentials.getFirst().accountId();
+        try {
+            routers.seed(
+                    seed,
+                    plan.directory().map(path -> path.resolve("seed")).orElse(null),
+                    account,
+                    regions.stream().map(EmbeddedRegion::routers).toList());
+        } catch (IOException | SeedException e) {
+            throw new StartException(new StartFailure.Other("seed: " + StartFailures.describe(e)));
+        }
+        for (int polls = 0; !regions.stream().allMatch(it -> it.indexes.lacksNothing()); polls++) {
+            if (polls == INDEX_POLLS_MAX) {
+                seed.report().accept("the global indexes are still catching up");
+                return;
+            }
+            Thread.sleep(INDEX_POLL_MILLIS);
+        }
+    }
+
+    void diagnoseBy(ProcessMetrics metrics) {
+        watch.diagnoseBy(new Diagnostics(host.settings, metrics::gather));
+    }
+
+    /**
+     * @param index of the region among those behind the listener
+     */
+    void startWatch(ClientListener http, Endpoint bound, int index) {
+        http.server().countInto(index, watch.measures());
+        outages.start(health(), _ -> false, false);
+        MetricRecorder recorder = new MetricRecorder(health(), bound, host.memory, startedNanos);
+        watch.answerMetricsWith(recorder::answer);
+        watch.alarms().add(triggers::conditions);
+        watch.alarms().add(link::conditions);
+        watch.alarms().add(http.audit()::conditions);
+        watch.alarms().add(http.keys()::conditions);
+        watch.alarms().add(() -> routers.lookAtPolicies(watchLoop));
+        watch.alarms().add(new FaultWatch(health(), all -> addFaults(all, http), recorder));
+        watch.start(
+                new Watch.Place(
+                        plan.directory().map(path -> path.resolve(Watch.DIRECTORY)),
+                        0,
+                        false,
+                        List::of),
+                genesis.clusterId(),
+                host.settings.get(Setting.ALARM_WEBHOOKS));
+    }
+
+    void addMetrics(Scrape ofProcess, ClientListener http) {
+        Scrape all = plan.name().map(ofProcess::inRegion).orElse(ofProcess);
+        ProcessMetrics.addNodes(all, health(), List.copyOf(zones.lost().keySet()));
+        StoreMetrics.addTo(all, nodes(), host.memory);
+        WatchMetrics.addTo(all, watch);
+        triggers.addTo(all);
+        link.addTo(all);
+        addFaults(all, http);
+    }
+
+    private void addFaults(Scrape all, ClientListener http) {
+        CertificateMetrics.addTo(all, http);
+        ScrubMetrics.addTo(all, nodes());
+        ArchiveMetrics.addTo(all, nodes(), archive.counts());
+    }
+
+    List<String> warnings() {
+        return zones.warnings().stream().map(this::named).toList();
+    }
+
+    private String named(String line) {
+        return plan.name().map(name -> name + ": ").orElse("") + line;
+    }
+
+    /** Stops what sends requests of its own, while the routers and the other regions still work. */
+    void stopConsumers() {
+        outages.close();
+        if (!host.settings.get(Setting.IN_MEMORY)) {
+            triggers.handOver();
+            link.handOver();
+        }
+        triggers.close();
+        link.close();
+        Optional.ofNullable(health).ifPresent(HealthWatch::close);
+        watchLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+    }
+
+    void stopNodes() {
+        watch.close();
+        if (nodes != null) {
+            nodes.close();
+        } else {
+            zones.files().values().forEach(ZoneDirectories::closeQuietly);
+        }
+    }
+}

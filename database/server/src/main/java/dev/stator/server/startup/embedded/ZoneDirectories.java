@@ -1,0 +1,472 @@
+package dev.stator.server.startup.embedded;
+
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.identity.NodeIdentity;
+import dev.stator.bootstrap.identity.PeerRuns;
+import dev.stator.bootstrap.identity.Replacement;
+import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.join.IdentityFiles;
+import dev.stator.replication.Invariants;
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.startup.directory.NodeFiles;
+import dev.stator.server.startup.embedded.SideBySide.Outcome;
+import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailure;
+import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.storageengine.disk.DamagedFileException;
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.DurableFile;
+import dev.stator.storageengine.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directories of an embedded cluster, one for each zone. Any two hold all acknowledged data, so
+ * one may be lost. A deleted or emptied directory is {@linkplain #fill filled} from the others. A
+ * node whose directory is damaged or is an older copy does not start, because it may have forgotten
+ * a vote.
+ */
+final class ZoneDirectories {
+    private static final Logger LOG = LoggerFactory.getLogger(ZoneDirectories.class);
+
+    private static final String RECOVERY_HINT =
+            ". Otherwise 'stator recover' reads the tables out of what is left";
+
+    private final DataLocation data;
+    private final Map<String, NodeFiles> files = new LinkedHashMap<>();
+    private final Map<String, String> lost = new LinkedHashMap<>();
+
+    /** What damaged zones know of the others' runs. It still reveals an older copy. */
+    private final Map<String, PeerRuns> damagedWitnesses = new LinkedHashMap<>();
+
+    /** The zones whose directories were deleted or emptied. */
+    private final Set<String> vacant = new LinkedHashSet<>();
+
+    /** The zones that are still being filled from the others. */
+    private final Set<String> unfilled = new LinkedHashSet<>();
+
+    /** Whether the zones have recorded their runs. Until then a start has written nothing. */
+    private boolean haveRunsBegun;
+
+    ZoneDirectories(DataLocation data) {
+        this.data = data;
+    }
+
+    /** Returns the files of the usable zones, by zone. */
+    Map<String, NodeFiles> files() {
+        return files;
+    }
+
+    /** Returns the reason for each lost zone, by zone. */
+    Map<String, String> lost() {
+        return lost;
+    }
+
+    Path directory(String zone) {
+        return root().resolve(EmbeddedConfig.directoryOf(zone));
+    }
+
+    private Path root() {
+        return data instanceof DataLocation.Directory(Path path) ? path : Path.of("memory");
+    }
+
+    /**
+     * Opens the directories and returns their genesis. If none belongs to a cluster, it forms a new
+     * one.
+     */
+    Genesis open() throws StartException, InterruptedException {
+        refuseDirectoryOfNode();
+        Genesis genesis;
+        try {
+            genesis = openAndForm();
+            loseOlderCopies();
+            findUnfilled();
+            beginRuns(genesis);
+        } catch (StartException refusal) {
+            List.copyOf(files.values()).reversed().forEach(NodeFiles::restore);
+            throw refusal;
+        }
+        introduceRuns();
+        return genesis;
+    }
+
+    /** Marks the zones that were emptied before an earlier start and still lack replicas. */
+    private void findUnfilled() throws StartException {
+        for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
+            if (files.values().stream().anyMatch(zone.getValue()::lacksReplicasOf)) {
+                markUnfilled(zone.getKey());
+            }
+        }
+    }
+
+    private void beginRuns(Genesis genesis) throws StartException, InterruptedException {
+        Map<String, Outcome<NodeFiles>> outcomes =
+                SideBySide.open(
+                        List.copyOf(files.keySet()),
+                        zone -> Objects.requireNonNull(files.get(zone)).beginRun());
+        for (Map.Entry<String, Outcome<NodeFiles>> zone : outcomes.entrySet()) {
+            if (zone.getValue() instanceof Outcome.Failed<NodeFiles>(var cause)) {
+                throw StartFailures.ofDirectory(directory(zone.getKey()), cause);
+            }
+        }
+        for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
+            writeGenesis(zone.getKey(), zone.getValue(), genesis);
+        }
+        haveRunsBegun = true;
+    }
+
+    /**
+     * Refuses the directory of a single node. A new cluster inside it would look as if all data
+     * were lost.
+     */
+    private void refuseDirectoryOfNode() throws StartException {
+        if (data instanceof DataLocation.Directory(Path root)
+                && Files.exists(root.resolve(NodeIdentity.FILE_NAME))
+                && Files.exists(root.resolve(RunHistory.FILE_NAME))
+                && EmbeddedConfig.ZONES.stream()
+                        .noneMatch(zone -> has(zone, IdentityFiles.GENESIS_FILE))) {
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "the data directory %s is that of a single node: start it with 'stator node', or give the directory that holds zone-a, zone-b and zone-c"
+                                    .formatted(root)));
+        }
+    }
+
+    /** Refuses the start if another process has locked the directories. It changes nothing. */
+    void refuseIfInUse() throws StartException {
+        for (String zone : EmbeddedConfig.ZONES) {
+            try {
+                if (has(zone, FileDisk.LOCK_FILE)) {
+                    FileDisk.open(directory(zone)).closeWithoutTrace();
+                }
+            } catch (IOException e) {
+                throw StartFailures.ofDirectory(directory(zone), e);
+            }
+        }
+    }
+
+    private Genesis openAndForm() throws StartException, InterruptedException {
+        boolean formed =
+                EmbeddedConfig.ZONES.stream()
+                        .anyMatch(zone -> has(zone, IdentityFiles.GENESIS_FILE));
+        List<String> present = new ArrayList<>();
+        for (String zone : EmbeddedConfig.ZONES) {
+            if (formed && !has(zone, NodeIdentity.FILE_NAME)) {
+                // Opening the directory would give it a new identity.
+                loseIdentity(zone);
+            } else {
+                present.add(zone);
+            }
+        }
+        Map<String, IOException> failures = new LinkedHashMap<>();
+        // The first directory is locked alone, so exactly one of two concurrent starts succeeds.
+        int first = Math.min(1, present.size());
+        openAll(present.subList(0, first), failures);
+        loseDamaged(failures, formed);
+        openAll(present.subList(first, present.size()), failures);
+        loseDamaged(failures, formed);
+        return form(formed);
+    }
+
+    private void loseIdentity(String zone) throws StartException {
+        if (NodeFiles.isVacant(directory(zone))) {
+            vacant.add(zone);
+            refuseTooFew();
+        } else {
+            lose(zone, "it has lost its identity");
+        }
+    }
+
+    /** Returns whether the zone's directory has to be {@linkplain #fill filled}. */
+    boolean isVacant(String zone) {
+        return vacant.contains(zone);
+    }
+
+    /**
+     * Gives a vacant directory its member's identity again. The node then fetches the data from the
+     * others.
+     *
+     * @param lastRun the member's latest run that the other nodes know
+     * @param lastGroup the highest group id of which the member may have had a replica
+     */
+    NodeFiles fill(Genesis.Founder member, Genesis genesis, RunHistory lastRun, long lastGroup)
+            throws IOException, StartException {
+        Invariants.check(
+                isVacant(member.name()) && !files.containsKey(member.name()),
+                "a zone that is not vacant is to be filled",
+                member.name(),
+                vacant);
+        Path directory = directory(member.name());
+        FileDisk.createDirectories(directory);
+        try (Disk disk = FileDisk.open(directory)) {
+            UUID node = new UUID(member.node().high(), member.node().low());
+            Replacement.prepare(disk, node, lastRun, lastGroup);
+        }
+        NodeFiles own = NodeFiles.open(directory);
+        files.put(member.name(), own);
+        writeGenesis(member.name(), own, genesis);
+        LOG.warn("{} was empty: it is rebuilt from the other zones", directory);
+        return own;
+    }
+
+    private void openAll(List<String> zones, Map<String, IOException> failures)
+            throws InterruptedException {
+        SideBySide.open(zones, this::open)
+                .forEach((zone, outcome) -> {
+                    switch (outcome) {
+                        case Outcome.Opened<NodeFiles>(var own) -> files.put(zone, own);
+                        case Outcome.Failed<NodeFiles>(var cause) -> failures.put(zone, cause);
+                    }
+                });
+    }
+
+    private void loseDamaged(Map<String, IOException> failures, boolean formed)
+            throws StartException {
+        for (Map.Entry<String, IOException> failure : failures.entrySet()) {
+            if (!formed || !StartFailures.isDamage(failure.getValue())) {
+                throw StartFailures.ofDirectory(directory(failure.getKey()), failure.getValue());
+            }
+            keepAsWitness(failure.getKey());
+            lose(failure.getKey(), String.valueOf(failure.getValue().getMessage()));
+        }
+        failures.clear();
+    }
+
+    private void keepAsWitness(String zone) {
+        try {
+            FileDisk disk = FileDisk.open(directory(zone));
+            try {
+                damagedWitnesses.put(zone, PeerRuns.open(disk));
+            } finally {
+                disk.closeWithoutTrace();
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "zone {} cannot read its record of the other zones' starts: {}",
+                    zone,
+                    e.getMessage());
+        }
+    }
+
+    private boolean has(String zone, String file) {
+        return data instanceof DataLocation.Directory
+                && Files.exists(directory(zone).resolve(file));
+    }
+
+    private NodeFiles open(String zone) throws IOException {
+        return data instanceof DataLocation.Directory
+                ? NodeFiles.check(directory(zone))
+                : NodeFiles.inMemory();
+    }
+
+    /**
+     * Continues without a zone.
+     *
+     * @throws StartException if too few zones are left
+     */
+    void lose(String zone, String reason) throws StartException {
+        lost.put(zone, reason);
+        vacant.remove(zone);
+        NodeFiles own = files.remove(zone);
+        if (own != null) {
+            if (!haveRunsBegun) {
+                own.restore();
+            }
+            closeQuietly(own);
+        }
+        refuseTooFew();
+        LOG.error("zone {} is out of service: {}: {}", zone, directory(zone), reason);
+    }
+
+    private void refuseTooFew() throws StartException {
+        if ((lost.size() + vacant.size()) * 2 > EmbeddedConfig.ZONES.size()) {
+            List<String> all = new ArrayList<>();
+            lost.forEach((each, why) -> all.add(directory(each) + ": " + why));
+            vacant.forEach(each -> all.add(directory(each) + ": it has been emptied"));
+            throw new StartException(
+                    new StartFailure.DamagedDirectory(
+                            root(),
+                            "two of the three zones must be intact. Put these back as they were: "
+                                    + String.join("; ", all)
+                                    + RECOVERY_HINT));
+        }
+    }
+
+    /**
+     * Records that a zone still has to be filled from the others.
+     *
+     * @throws StartException if another zone is lost too, so that some data may have no copy left
+     */
+    void markUnfilled(String zone) throws StartException {
+        vacant.remove(zone);
+        unfilled.add(zone);
+        if (unfilled.size() + lost.size() + vacant.size() > 1) {
+            throw new StartException(
+                    new StartFailure.DamagedDirectory(
+                            root(),
+                            "zone %s had not got all data back when another zone was lost. Put that one back as it was"
+                                            .formatted(zone)
+                                    + RECOVERY_HINT));
+        }
+    }
+
+    /** Returns the operator's warnings about zones that are lost or not filled yet. */
+    List<String> warnings() {
+        List<String> all = new ArrayList<>(warningsOfLost());
+        for (String zone : unfilled) {
+            all.add(
+                    "zone %s was empty and gets its data from the other two. Neither may be lost before 'stator admin health --replicas' says healthy."
+                            .formatted(zone));
+        }
+        return all;
+    }
+
+    private List<String> warningsOfLost() {
+        return lost.entrySet().stream()
+                .map(zone ->
+                        "zone %s is out of service. %s: %s. The other two hold all data, and none of them may be lost now: copy them. To have three again, stop Stator and delete that directory: the next start rebuilds it."
+                                .formatted(
+                                        zone.getKey(), directory(zone.getKey()), zone.getValue()))
+                .toList();
+    }
+
+    private Genesis form(boolean formed) throws StartException {
+        Optional<Genesis> known = Optional.empty();
+        for (Map.Entry<String, NodeFiles> node : files.entrySet()) {
+            Optional<Genesis> own = readGenesis(node.getKey(), node.getValue());
+            if (own.isPresent() && known.isPresent() && !own.equals(known)) {
+                throw new StartException(
+                        new StartFailure.NotInCluster(
+                                directory(node.getKey())
+                                        + " belongs to another cluster than the directories beside"
+                                        + " it"));
+            }
+            known = known.isPresent() ? known : own;
+        }
+        if (formed && known.isEmpty()) {
+            throw new StartException(
+                    new StartFailure.DamagedDirectory(
+                            directory(EmbeddedConfig.ZONES.getFirst()),
+                            "none of the directories knows its cluster: the files '"
+                                    + IdentityFiles.GENESIS_FILE
+                                    + "' are damaged"));
+        }
+        Genesis genesis = known.orElseGet(this::newGenesis);
+        for (Map.Entry<String, NodeFiles> node : List.copyOf(files.entrySet())) {
+            if (!genesis.lists(node.getKey(), node.getValue().nodeId())) {
+                lose(node.getKey(), "it belongs to a new node, not to the one that was here");
+            }
+        }
+        return genesis;
+    }
+
+    private Genesis newGenesis() {
+        List<Genesis.Founder> members = new ArrayList<>();
+        files.forEach((zone, node) -> members.add(new Genesis.Founder(zone, zone, node.nodeId())));
+        return new Genesis(UUID.randomUUID(), members, 1);
+    }
+
+    /**
+     * Reads a zone's genesis. A damaged file counts as missing: the genesis never changes, and the
+     * other zones have it.
+     */
+    private Optional<Genesis> readGenesis(String zone, NodeFiles node) throws StartException {
+        try {
+            return new DurableFile(node.disk(), IdentityFiles.GENESIS_FILE)
+                    .read()
+                    .map(Genesis::decode);
+        } catch (DamagedFileException e) {
+            LOG.warn("{} is written again: {}", directory(zone), e.getMessage());
+            return Optional.empty();
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(directory(zone), e);
+        }
+    }
+
+    private void writeGenesis(String zone, NodeFiles node, Genesis genesis) throws StartException {
+        try {
+            if (readGenesis(zone, node).isEmpty()) {
+                new DurableFile(node.disk(), IdentityFiles.GENESIS_FILE).replace(genesis.encode());
+            }
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(directory(zone), e);
+        }
+    }
+
+    /**
+     * Gives up every directory that is an older copy, which the runs known to the other zones
+     * reveal.
+     */
+    private void loseOlderCopies() throws StartException {
+        Map<String, PeerRuns> witnesses = new LinkedHashMap<>(damagedWitnesses);
+        files.forEach((zone, own) -> witnesses.put(zone, own.peerRuns()));
+        for (String zone : List.copyOf(files.keySet())) {
+            NodeFiles own = Objects.requireNonNull(files.get(zone));
+            Optional<String> witness =
+                    witnesses.entrySet().stream()
+                            .filter(other -> other.getValue().isOlderCopy(idOf(own), own.runs()))
+                            .map(Map.Entry::getKey)
+                            .findFirst();
+            if (witness.isPresent()) {
+                forget(zone, witness.get());
+            }
+        }
+    }
+
+    private static UUID idOf(NodeFiles node) {
+        return new UUID(node.nodeId().high(), node.nodeId().low());
+    }
+
+    /** Has each zone record the runs of the others. */
+    private void introduceRuns() throws StartException {
+        for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
+            NodeFiles witness = zone.getValue();
+            Map<UUID, RunHistory> others = new LinkedHashMap<>();
+            files.values().forEach(node -> others.put(idOf(node), node.runs()));
+            others.remove(idOf(witness));
+            Path directory = directory(zone.getKey());
+            try {
+                Invariants.check(
+                        witness.room().forFiles(directory, () -> witness.peerRuns().admit(others)),
+                        "an older copy has begun a run",
+                        directory,
+                        others.keySet());
+            } catch (IOException e) {
+                throw StartFailures.ofDirectory(directory, e);
+            }
+        }
+    }
+
+    private void forget(String zone, String witness) throws StartException {
+        String reason =
+                "zone %s has seen a later start of it: it was restored from an older copy, and has lost its votes"
+                        .formatted(witness);
+        try {
+            Objects.requireNonNull(files.get(zone)).markForgetful(reason);
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(directory(zone), e);
+        }
+        lose(zone, reason);
+    }
+
+    static void closeQuietly(NodeFiles files) {
+        try {
+            files.close();
+        } catch (IOException e) {
+            LOG.warn("closing a data directory failed: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.stator.server.startup.process;
+
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.RelayMessage;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.relay.Paths;
+import dev.stator.protocol.relay.Relay;
+import dev.stator.protocol.relay.Relay.Callers;
+import dev.stator.replication.NodeId;
+import dev.stator.server.network.rpc.RpcServer;
+import dev.stator.server.network.transport.Transport;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each message over the path that the {@link Relay} has found. A router is told at once if
+ * its receiver is silent or unreachable, and can try another node.
+ *
+ * <p>Any thread may call it. Senders take no lock.
+ */
+final class RelayingTransport implements Transport {
+    private final Transport direct;
+    private final IntSupplier level;
+    private final SilentNodes silentNodes;
+    private final Callers callers;
+    private final Relay relay;
+    private volatile Paths paths = Paths.DIRECT;
+
+    /**
+     * What this node could not relay. The direct transport reports that from within its call, where
+     * nobody may send, so it waits here until {@link #read} ends.
+     */
+    private final Queue<Envelope> returning = new ConcurrentLinkedQueue<>();
+
+    /**
+     * @param level supplies the feature level that is in force
+     */
+    RelayingTransport(
+            NodeId self,
+            Transport direct,
+            IntSupplier level,
+            SilentNodes silentNodes,
+            Callers callers) {
+        this.direct = direct;
+        this.level = level;
+        this.silentNodes = silentNodes;
+        this.callers = callers;
+        this.relay = new Relay(self, direct::send, callers);
+    }
+
+    @Override
+    public void send(Envelope envelope) {
+        Paths present = paths;
+        NodeId to = envelope.to().node();
+        boolean isForSilent =
+                envelope.from().role() == Address.Role.ROUTER
+                        && silentNodes.isSilent(to)
+                        && !present.isRelayed(to);
+        if (isForSilent || present.refuses(envelope)) {
+            callers.undelivered().accept(envelope);
+        } else {
+            direct.send(present.route(envelope));
+        }
+    }
+
+    /** Only shards send several messages at once, and theirs are never refused. */
+    @Override
+    public void sendAll(List<Envelope> envelopes) {
+        Paths present = paths;
+        direct.sendAll(
+                present.hasRelays() ? envelopes.stream().map(present::route).toList() : envelopes);
+    }
+
+    /** Takes a message from another node, and returns what a role is to get, if anything. */
+    @Nullable Envelope receive(Envelope envelope) {
+        Envelope forRole = Relay.reads(envelope.message()) ? read(envelope) : envelope;
+        NodeId from = envelope.from().node();
+        // A process whose shards hang still answers probes, and one that receives nothing still
+        // sends heartbeats. Both must count as silent.
+        if (!(envelope.message() instanceof RelayMessage) && !paths.isUnreachable(from)) {
+            silentNodes.heard(from);
+        }
+        return forRole;
+    }
+
+    private synchronized @Nullable Envelope read(Envelope envelope) {
+        Envelope forRole = relay.receive(envelope);
+        paths = relay.paths();
+        for (Envelope next = returning.poll(); next != null; next = returning.poll()) {
+            direct.send(next);
+        }
+        return forRole;
+    }
+
+    /** Takes a message that the direct transport has certainly not sent. */
+    void undelivered(Envelope envelope) {
+        Envelope returned = Paths.returned(envelope);
+        if (returned != null) {
+            returning.add(returned);
+        } else {
+            callers.undelivered().accept(Paths.original(envelope));
+        }
+    }
+
+    /** Returns the same admission, whose refusals also hold for relayed messages. */
+    RpcServer.Admission following(RpcServer.Admission admission) {
+        return (node, runs) -> {
+            boolean isAdmitted = admission.admit(node, runs);
+            greeted(node, isAdmitted);
+            return isAdmitted;
+        };
+    }
+
+    private synchronized void greeted(NodeId node, boolean isAdmitted) {
+        relay.greeted(node, isAdmitted);
+    }
+
+    boolean isRelayed(NodeId node) {
+        return paths.isRelayed(node);
+    }
+
+    /** Tells the routers that the direct link to a node has failed, unless they do not use it. */
+    void linkLost(NodeId node) {
+        if (!paths.isRelayed(node)) {
+            callers.lost().accept(node, 0);
+        }
+    }
+
+    synchronized void know(List<ClusterNode> nodes) {
+        relay.become(nodes);
+        paths = relay.paths();
+    }
+
+    /** To be called every {@link Relay#TICK_MILLIS}. */
+    synchronized void tick() {
+        relay.tick(level.getAsInt());
+        paths = relay.paths();
+    }
+}

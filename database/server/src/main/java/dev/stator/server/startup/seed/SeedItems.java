@@ -1,0 +1,169 @@
+package dev.stator.server.startup.seed;
+
+import dev.stator.api.shapes.AttributeDefinition;
+import dev.stator.api.shapes.BatchWriteItemResponse;
+import dev.stator.api.shapes.KeySchemaElement;
+import dev.stator.api.shapes.KeyType;
+import dev.stator.api.shapes.ReturnConsumedCapacity;
+import dev.stator.api.shapes.ReturnItemCollectionMetrics;
+import dev.stator.api.shapes.TableDescription;
+import dev.stator.api.shapes.WriteRequest;
+import dev.stator.interchange.BadRecordException;
+import dev.stator.interchange.Change;
+import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.Place;
+import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.csv.CellType;
+import dev.stator.interchange.csv.CsvOptions;
+import dev.stator.interchange.files.ItemFile;
+import dev.stator.interchange.json.PlainTypes;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.KeySchema;
+import dev.stator.model.table.ScalarType;
+import dev.stator.router.operations.items.BatchWriteItemRequest;
+import dev.stator.server.startup.seed.SeedFolder.Source;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+
+/** Writes the items of files into one table, in their order. */
+final class SeedItems {
+    /** What BatchWriteItem takes. */
+    private static final int BATCH_ITEMS = 25;
+
+    /** Of JSON, about: a request may have 16 MB. */
+    private static final int BATCH_BYTES = 2 << 20;
+
+    /** The keys that are remembered take this much, or an eighth of the heap. */
+    private static final long KEY_BYTES_MAX = 128 << 20;
+
+    private final LocalCalls calls;
+    private final Consumer<String> report;
+    private final ReplacedRows replaced;
+    private final String table;
+    private final KeySchema key;
+    private final Map<String, CellType> types = new HashMap<>();
+    private final SequencedMap<PlacementKey, Write> batch = new LinkedHashMap<>();
+    private int batchBytes;
+
+    private record Write(Place place, WriteRequest request) {}
+
+    SeedItems(LocalCalls calls, TableDescription description, Consumer<String> report) {
+        this.calls = calls;
+        this.report = report;
+        replaced =
+                new ReplacedRows(
+                        Math.min(KEY_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8), report);
+        table = description.tableName();
+        Map<String, ScalarType> defined = new HashMap<>();
+        for (AttributeDefinition each : description.attributeDefinitions()) {
+            defined.put(each.attributeName(), each.attributeType());
+            types.put(each.attributeName(), CellType.valueOf(each.attributeType().name()));
+        }
+        KeyAttribute partitionKey = null;
+        KeyAttribute sortKey = null;
+        for (KeySchemaElement each : description.keySchema()) {
+            String name = each.attributeName();
+            KeyAttribute attribute =
+                    new KeyAttribute(name, defined.getOrDefault(name, ScalarType.S));
+            if (each.keyType() == KeyType.HASH) {
+                partitionKey = attribute;
+            } else {
+                sortKey = attribute;
+            }
+        }
+        if (partitionKey == null) {
+            throw new IllegalStateException("a table without a key: " + description);
+        }
+        key = new KeySchema(partitionKey, sortKey);
+    }
+
+    void load(List<Source> files) throws IOException, InterruptedException, SeedException {
+        CsvOptions options = new CsvOptions(null, List.of(), types, key.names(), false);
+        for (Source source : files) {
+            Path file = source.path();
+            SeedRemarks notes = new SeedRemarks(report, source.isShared());
+            ItemFile items =
+                    new ItemFile(
+                            file,
+                            new ItemFile.Options(null, null, options, PlainTypes.NONE, table));
+            long rows = 0;
+            try (RecordReader reader = items.open(notes, bytes -> {})) {
+                for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
+                    add(next);
+                    rows++;
+                }
+            }
+            report.accept(table + ": rows in " + file + ": " + rows);
+        }
+        write();
+        replaced.reportTotal(table);
+    }
+
+    private void add(ItemRecord record) throws InterruptedException, SeedException {
+        try {
+            Change change = record.change();
+            change.check(key);
+            WriteRequest request =
+                    switch (change) {
+                        case Change.Put(var item, var _) -> new WriteRequest.Put(item);
+                        case Change.Delete(var attributes) -> new WriteRequest.Delete(attributes);
+                    };
+            if (batch.size() == BATCH_ITEMS || batchBytes + record.sizeBytes() > BATCH_BYTES) {
+                write();
+            }
+            PlacementKey placement = key.placementKey(change.attributes());
+            replaced.add(placement, record.place());
+            batch.put(placement, new Write(record.place(), request));
+            batchBytes += record.sizeBytes();
+        } catch (BadRecordException e) {
+            throw new SeedException(e.place() + ": " + e.reason().withoutFlags());
+        } catch (ApiException e) {
+            throw new SeedException(record.place() + ": " + e.error().message());
+        }
+    }
+
+    private void write() throws InterruptedException, SeedException {
+        List<WriteRequest> open = batch.values().stream().map(Write::request).toList();
+        try {
+            while (!open.isEmpty()) {
+                open = write(open);
+            }
+        } catch (ApiException e) {
+            throw new SeedException(culprit() + ": " + e.error().message());
+        }
+        batch.clear();
+        batchBytes = 0;
+    }
+
+    /** Returns what was not processed. */
+    private List<WriteRequest> write(List<WriteRequest> requests) throws InterruptedException {
+        SequencedMap<String, List<WriteRequest>> items = new LinkedHashMap<>();
+        items.put(table, requests);
+        BatchWriteItemRequest request =
+                new BatchWriteItemRequest(
+                        items, ReturnConsumedCapacity.NONE, ReturnItemCollectionMetrics.NONE);
+        return calls.call(request) instanceof BatchWriteItemResponse response
+                ? response.unprocessedItems().getOrDefault(table, List.of())
+                : List.of();
+    }
+
+    /** Where the item stands for which a batch was refused: none of it was written. */
+    private Place culprit() throws InterruptedException {
+        for (Write write : batch.values()) {
+            try {
+                write(List.of(write.request));
+            } catch (ApiException e) {
+                return write.place;
+            }
+        }
+        return batch.firstEntry().getValue().place();
+    }
+}

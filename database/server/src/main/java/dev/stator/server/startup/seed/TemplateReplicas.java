@@ -1,0 +1,98 @@
+package dev.stator.server.startup.seed;
+
+import static dev.stator.server.startup.seed.ReplicaDefinition.PROTECTION;
+import static dev.stator.server.startup.seed.ReplicaDefinition.TABLE_CLASS;
+
+import dev.stator.interchange.Shown;
+import dev.stator.server.startup.seed.Intrinsics.UnresolvedException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reads the Replicas of a template's global tables. */
+final class TemplateReplicas {
+    private static final String REGION = "Region";
+    private static final Pattern OF_REPLICA =
+            Pattern.compile(String.join("|", REGION, "Tags", TABLE_CLASS, PROTECTION));
+
+    private final List<String> regions;
+    private final Intrinsics intrinsics;
+
+    /**
+     * @param regions those of the server; the first stands for the region of the stack
+     */
+    TemplateReplicas(String file, JsonNode root, List<String> regions) {
+        this.regions = regions;
+        intrinsics = new Intrinsics(file, root, Optional.of(regions.getFirst()));
+    }
+
+    /**
+     * Returns the replicas in the other regions.
+     *
+     * @param table a CreateTable request, which gets the settings of the first region's replica
+     */
+    List<ReplicaDefinition> read(JsonNode replicas, ObjectNode table, Consumer<String> notes)
+            throws SeedException {
+        if (replicas.isMissingNode()) {
+            return List.of();
+        }
+        if (regions.size() == 1) {
+            notes.accept("Replicas is left out: it needs --regions with several regions");
+            return List.of();
+        }
+        Map<String, ObjectNode> found = new LinkedHashMap<>();
+        for (JsonNode replica : resolve(replicas, notes)) {
+            String region = replica.path(REGION).asString("");
+            if (!regions.contains(region)) {
+                notes.accept(
+                        region.isEmpty()
+                                ? "a replica is left out: it has no Region"
+                                : "a replica is left out: --regions lacks " + Shown.text(region));
+            } else if (found.containsKey(region)) {
+                notes.accept("a second replica in " + region + " is left out");
+            } else {
+                ObjectNode members = Template.only(OF_REPLICA, replica, region + ".", notes);
+                Template.restoreTypes(members);
+                found.put(region, members.without(REGION));
+            }
+        }
+        ObjectNode own = found.remove(regions.getFirst());
+        if (own == null) {
+            notes.accept("the table is also in " + regions.getFirst() + ", which gets the seed");
+        } else {
+            table.setAll(own);
+        }
+        List<ReplicaDefinition> others = new ArrayList<>();
+        found.forEach((region, members) -> {
+            if (table.has(TABLE_CLASS) && !members.has(TABLE_CLASS)) {
+                members.put(TABLE_CLASS, "STANDARD"); // It would inherit the table's class.
+            }
+            others.add(new ReplicaDefinition(region, members));
+        });
+        return others;
+    }
+
+    /** Resolves each replica apart, unless a function gives the whole list. */
+    private List<JsonNode> resolve(JsonNode replicas, Consumer<String> notes) throws SeedException {
+        List<JsonNode> resolved = new ArrayList<>();
+        for (JsonNode part : replicas.isArray() ? replicas : List.of(replicas)) {
+            try {
+                JsonNode value = intrinsics.resolve(part, notes);
+                if (value.isArray()) {
+                    value.forEach(resolved::add);
+                } else if (!value.isNull()) {
+                    resolved.add(value);
+                }
+            } catch (UnresolvedException e) {
+                notes.accept("a replica is left out: " + e.getMessage());
+            }
+        }
+        return resolved;
+    }
+}

@@ -1,0 +1,151 @@
+package dev.stator.server.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.model.policy.AccessRequest;
+import dev.stator.model.policy.Principal;
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.server.config.CredentialsFile;
+import dev.stator.server.config.FileWatch;
+import dev.stator.server.security.signature.CredentialStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AccessKeysTest {
+    private final Path file;
+    private final AccessKeys keys;
+    private final FileWatch watch;
+
+    AccessKeysTest(@TempDir Path directory) throws Exception {
+        file = directory.resolve("keys.yaml");
+        write("credentials: [{accessKeyId: old, secretAccessKey: s, account: '000000000001'}]");
+        keys = new AccessKeys(CredentialsFile.read(file));
+        watch = keys.watch(CredentialsFile.at(file));
+    }
+
+    private void write(String text) throws Exception {
+        Files.writeString(file, text);
+    }
+
+    @Test
+    void aNewFileReplacesAllKeys() throws Exception {
+        write("credentials: [{accessKeyId: new, secretAccessKey: s, account: '000000000002'}]");
+        watch.look();
+        assertThat(keys.find("new").orElseThrow().accountId()).isEqualTo("000000000002");
+        assertThat(keys.find("old")).isEmpty();
+    }
+
+    @Test
+    void theAuditLogIsToldOnlyRightsThatComeIntoForce() throws Exception {
+        List<String> told = new ArrayList<>();
+        keys.tell(rights -> told.add(rights.entries().firstKey().name()));
+        for (String secret : List.of("", "s", "s ")) {
+            write("credentials: [{accessKeyId: new, secretAccessKey: " + secret + "}]");
+            watch.look();
+        }
+
+        assertThat(told).containsExactly("old", "new");
+    }
+
+    @Test
+    void aFileThatCannotBeUsedLeavesTheKeysAsTheyWere() throws Exception {
+        for (String bad : List.of("credentials: [{accessKeyId: x}]", "credentials: []", "{", "")) {
+            write(bad);
+            watch.look();
+            assertThat(keys.find("old")).isPresent();
+        }
+        Files.delete(file);
+        watch.look();
+        assertThat(keys.find("old")).isPresent();
+        write("credentials: [{accessKeyId: new, secretAccessKey: s}]");
+        watch.look();
+        assertThat(keys.find("new")).isPresent();
+    }
+
+    @Test
+    void policyFilesAreAwaitedAndReloaded() throws Exception {
+        Path policy = file.resolveSibling("policy.json");
+        String allows =
+                "{\"Statement\": {\"Effect\": \"Allow\", \"Action\": \"*\", \"Resource\": \"*\"}}";
+        write("- {accessKeyId: new, secretAccessKey: s, policies: [policy.json]}");
+        watch.look();
+        watch.look();
+        assertThat(keys.find("new")).isEmpty();
+        assertThat(keys.conditions())
+                .extracting(Condition::kind)
+                .containsExactly(AlarmKind.CREDENTIALS_INVALID);
+
+        Files.writeString(policy, allows);
+        watch.look();
+        assertThat(newKeyMayScan()).isTrue();
+        assertThat(keys.conditions()).isEmpty();
+
+        Files.writeString(policy, allows.replace("Allow", "Deny"));
+        watch.look();
+        assertThat(newKeyMayScan()).isFalse();
+
+        Files.writeString(policy, allows.substring(0, 40));
+        watch.look();
+        assertThat(newKeyMayScan()).isFalse();
+        assertThat(keys.conditions()).hasSize(1);
+    }
+
+    private boolean newKeyMayScan() {
+        Principal user = keys.find("new").map(CredentialStore.AccessKey::declared).orElseThrow();
+        return new AccessRequest(user, "dynamodb:Scan", "*", (_, _) -> null).decide(null).allows();
+    }
+
+    @Test
+    void theAlarmNamesThePlaceAndQuotesNothing() throws Exception {
+        write("- {accessKeyId: new, secretAccessKey: half,of-the-secret}");
+        watch.look();
+        assertThat(keys.conditions().getFirst().message())
+                .endsWith("keys.yaml:1")
+                .doesNotContain("of-the-secret");
+    }
+
+    @Test
+    void whatIsDoubtfulIsInForceAndRaisesAlarms() throws Exception {
+        write(
+                """
+                - accessKeyId: new
+                  secretAccessKey: $ECRET1
+                  policyMode: log
+                  policies:
+                    - Statement:
+                        - {Effect: Allow, Action: ["dynamodb:Scan", "dynamodb:Qery"], Resource: "*"}
+                        - {Effect: Deny, Action: "dynamodb:Sacn", Resource: "*"}
+                """);
+        watch.look();
+
+        assertThat(newKeyMayScan()).isTrue();
+        assertThat(keys.conditions())
+                .extracting(Condition::kind)
+                .containsExactly(
+                        AlarmKind.POLICY_WIDENS_RIGHTS,
+                        AlarmKind.POLICY_HAS_MISTAKE,
+                        AlarmKind.SECRET_LOOKS_LIKE_VARIABLE,
+                        AlarmKind.POLICIES_NOT_ENFORCED);
+        assertThat(keys.conditions().getFirst().message())
+                .contains("keys.yaml:7: policies[0] of new, statement 2");
+        assertThat(keys.conditions().toString()).doesNotContain("ECRET1");
+    }
+
+    @Test
+    void aFileIsReadOnceForEachChange() throws Exception {
+        int[] reads = {0};
+        FileWatch counting = new FileWatch(List.of(file), () -> reads[0]++);
+        counting.look();
+        counting.look();
+        assertThat(reads[0]).isEqualTo(1);
+        write("credentials: [{accessKeyId: new, secretAccessKey: s}]");
+        counting.look();
+        counting.look();
+        assertThat(reads[0]).isEqualTo(2);
+    }
+}

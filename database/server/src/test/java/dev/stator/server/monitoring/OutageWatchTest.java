@@ -1,0 +1,34 @@
+package dev.stator.server.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.protocol.availability.Silence;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class OutageWatchTest {
+    private final Map<Silence, Silence> longest = new LinkedHashMap<>();
+    private final OutageWatch watch = new OutageWatch(each -> longest.put(each.beginning(), each));
+
+    private void look(int... shares) {
+        for (int i = 0; i < shares.length; i++) {
+            watch.see(shares[i], 1_000 + 250L * i, 1_000 + 250L * i);
+        }
+    }
+
+    @Test
+    void aHandoverIsNoOutage() {
+        look(5, 0, 5, 0);
+        assertThat(longest).isEmpty();
+    }
+
+    @Test
+    void anOutageBeginsBeforeItIsNoticedAndHasNoGaps() {
+        look(5, 5, Silence.WHOLE, Silence.WHOLE, 0);
+        assertThat(longest.values())
+                .containsExactly(
+                        new Silence(400, 1_250, Silence.Cause.LEADERLESS, 5),
+                        new Silence(1_250, 1_750, Silence.Cause.NOT_READY));
+    }
+}

@@ -1,0 +1,114 @@
+package dev.stator.server.monitoring.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.protocol.alarms.Alarm;
+import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.availability.Answer;
+import dev.stator.protocol.availability.Subject;
+import dev.stator.router.operations.admin.AlarmListing;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AlarmsTest {
+    private final Measures measures = new Measures();
+    private final Alarms alarms = new Alarms(measures);
+    private final List<Condition> conditions = new ArrayList<>();
+    private long millis = 1_800_000_000_000L;
+
+    AlarmsTest() {
+        alarms.add(() -> conditions);
+    }
+
+    private void pass(int seconds, int failedEach) {
+        for (int i = 0; i < seconds; i++) {
+            measures.report(Subject.SERVICE, Access.WRITE, 100, failedEach, 1);
+            millis += 1_000;
+            alarms.look(millis, millis);
+        }
+    }
+
+    @Test
+    void aFailoverIsOneWarningAndFailuresThatGoOnAreCritical() {
+        pass(10, 0);
+        pass(2, 30);
+        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "gamma", ""));
+        alarms.noteFailover();
+        pass(3, 30);
+        pass(40, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NodeUnheard");
+
+        pass(5, 30);
+        assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
+    }
+
+    private void failOver() {
+        pass(2, 30);
+        alarms.noteFailover();
+        pass(1, 30);
+        alarms.noteFailover();
+        pass(12, 0);
+    }
+
+    @Test
+    void eachZoneMayFailOverInTurnButANodeThatKeepsFailingIsCritical() {
+        for (int round = 0; round < 2; round++) {
+            pass(180, 0);
+            failOver();
+            failOver();
+            failOver();
+            assertThat(alarms.all()).isEmpty();
+        }
+        failOver();
+        assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
+    }
+
+    @Test
+    void whatHasWaitedForAFrozenNodeIsOneWarning() {
+        pass(10, 0);
+        pass(2, 100);
+        conditions.add(new Condition(AlarmKind.NODE_WAS_SILENT, "", "frozen"));
+        pass(2, 100);
+        pass(20, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NodeWasSilent");
+
+        pass(5, 30);
+        assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
+    }
+
+    @Test
+    void canariesHaveTimeToPassAfterALostQuorum() {
+        conditions.add(new Condition(AlarmKind.NO_QUORUM, "", ""));
+        conditions.add(new Condition(AlarmKind.CANARY_FAILS, "a", ""));
+        pass(100, 0);
+        conditions.removeFirst();
+        pass(8, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NoQuorum");
+
+        pass(8, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).contains("CanaryFails");
+    }
+
+    @Test
+    void aLostQuorumStandsForItsLostLeaders() {
+        conditions.add(new Condition(AlarmKind.NO_QUORUM, "", ""));
+        conditions.add(new Condition(AlarmKind.NO_LEADER, "", ""));
+        pass(100, 0);
+        assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NoQuorum");
+    }
+
+    @Test
+    void theSameAlarmOfSeveralNodesIsOneRowUnlessItIsAboutEachOfThem() {
+        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "c", ""));
+        conditions.add(new Condition(AlarmKind.NODE_WAS_SILENT, "", ""));
+        pass(40, 0);
+        AlarmListing listing = new AlarmListing();
+        List.of("a", "b").forEach(name -> listing.add(name, Answer.ANSWERED, alarms.all()));
+        assertThat(listing.toAnswer().alarms())
+                .map(row -> row.name() + row.nodes())
+                .containsExactly("NodeUnheard[a, b]", "NodeWasSilent[a]", "NodeWasSilent[b]");
+    }
+}

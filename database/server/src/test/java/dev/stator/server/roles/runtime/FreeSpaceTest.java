@@ -1,0 +1,59 @@
+package dev.stator.server.roles.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.storageengine.disk.DiskSpace;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class FreeSpaceTest {
+    private static final long LARGE_DISK = 1L << 40;
+    private static final long SMALL_DISK = 500L << 20;
+
+    private static boolean isLow(long freeBytes, long totalBytes) {
+        return new FreeSpace("data", () -> new DiskSpace(freeBytes, totalBytes)).isLow();
+    }
+
+    @Test
+    void someRoomIsKeptForWhatWasTaken() {
+        assertThat(isLow(FreeSpace.KEPT_BYTES, LARGE_DISK)).isFalse();
+        assertThat(isLow(FreeSpace.KEPT_BYTES - 1, LARGE_DISK)).isTrue();
+    }
+
+    @Test
+    void ofASmallDiskAFifthIsKept() {
+        assertThat(isLow(SMALL_DISK / 5, SMALL_DISK)).isFalse();
+        assertThat(isLow(SMALL_DISK / 5 - 1, SMALL_DISK)).isTrue();
+    }
+
+    @Test
+    void storesFlushUntilHalfOfThatIsLeft() {
+        long enough = FreeSpace.KEPT_BYTES / 2;
+        assertThat(new FreeSpace("data", () -> new DiskSpace(enough, LARGE_DISK)).hasRoomToFlush())
+                .isTrue();
+        assertThat(
+                        new FreeSpace("data", () -> new DiskSpace(enough - 1, LARGE_DISK))
+                                .hasRoomToFlush())
+                .isFalse();
+    }
+
+    @Test
+    void roomIsKeptForACompactionAndForWhatTheReserveLacks() {
+        long free = FreeSpace.KEPT_BYTES + 30;
+        FreeSpace space = new FreeSpace("data", () -> new DiskSpace(free, LARGE_DISK));
+        space.keepBesides(20, 11);
+        assertThat(space.spareBytes()).isEqualTo(-1);
+        assertThat(space.compactionRoomBytes()).isEqualTo(free - FreeSpace.KEPT_BYTES / 2);
+    }
+
+    @Test
+    void writesGoOnWhenThereIsRoomAgain() {
+        AtomicLong free = new AtomicLong();
+        FreeSpace space = new FreeSpace("data", () -> new DiskSpace(free.get(), LARGE_DISK));
+        assertThat(space.isLow()).isTrue();
+        free.set(LARGE_DISK);
+        while (space.isLow()) {
+            Thread.onSpinWait(); // It looks again after a tenth of a second.
+        }
+    }
+}

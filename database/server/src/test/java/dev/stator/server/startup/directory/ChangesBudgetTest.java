@@ -1,0 +1,37 @@
+package dev.stator.server.startup.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.storageengine.disk.DiskSpace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChangesBudgetTest {
+    private static final long GIB = 1L << 30;
+
+    @Test
+    void whatTheChangeLogHasTakenDoesNotLowerItsBudget() {
+        long first = ChangesBudget.bytes(new DiskSpace(100 * GIB, 200 * GIB), 0);
+        assertThat(first).isEqualTo(10 * GIB);
+        assertThat(ChangesBudget.bytes(new DiskSpace(90 * GIB, 200 * GIB), first)).isEqualTo(first);
+    }
+
+    @Test
+    void aDiskThatIsNearlyFullLeavesItAGibibyteAndASmallOneATenth() {
+        assertThat(ChangesBudget.bytes(new DiskSpace(0, 200 * GIB), 0)).isEqualTo(GIB);
+        assertThat(ChangesBudget.bytes(new DiskSpace(0, 5 * GIB), 0)).isEqualTo(GIB / 2);
+    }
+
+    @Test
+    void allFilesCount(@TempDir Path directory) throws IOException {
+        Path changes = directory.resolve("changes");
+        assertThat(ChangesBudget.takenBytes(changes)).isZero();
+        Files.createDirectory(changes);
+        Files.write(changes.resolve("1"), new byte[30]);
+        Files.write(changes.resolve("2"), new byte[12]);
+        assertThat(ChangesBudget.takenBytes(changes)).isEqualTo(42);
+    }
+}

@@ -1,0 +1,175 @@
+package dev.stator.storageengine.changelog;
+
+import dev.stator.storageengine.disk.Disk;
+import dev.stator.storageengine.disk.DiskFile;
+import dev.stator.storageengine.disk.FileHeader;
+import dev.stator.storageengine.disk.OtherFormatException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.UUID;
+
+/**
+ * A file of the log and what is known of it. It begins with a {@link FileHeader}, which is marked
+ * where the file is sealed.
+ *
+ * @param sections how many it has; a sealed file has one
+ */
+record ChangeFile(
+        Name name,
+        int sections,
+        long sizeBytes,
+        BlockIndex index,
+        long oldestMillis,
+        long newestMillis) {
+    static final int HEADER_BYTES = FileHeader.BYTES;
+
+    private static final long MAGIC = 0x53544154_4F434C47L; // "STATOCLG"
+    static final int FORMAT_VERSION = 1;
+
+    /**
+     * A file that is sealed never changes; another one grows by sections.
+     *
+     * @param healed whether it is one of the {@link HealedFiles}, all of which are sealed
+     */
+    record Name(long number, boolean sealed, boolean healed) implements Comparable<Name> {
+        private static final String HEALED_SUFFIX = ".healed";
+        private static final String SEALED_SUFFIX = ".sealed";
+        private static final String OPEN_SUFFIX = ".open";
+        private static final String UNFINISHED_SUFFIX = ".new";
+        private static final int DIGITS = 12;
+
+        Name(long number, boolean sealed) {
+            this(number, sealed, false);
+        }
+
+        private static String suffix(boolean sealed, boolean healed) {
+            return healed ? HEALED_SUFFIX : sealed ? SEALED_SUFFIX : OPEN_SUFFIX;
+        }
+
+        static boolean isUnfinished(String file) {
+            return file.endsWith(UNFINISHED_SUFFIX);
+        }
+
+        /** Fails where no such file belongs to a change log. */
+        static Name parse(String file) throws IOException {
+            boolean healed = file.endsWith(HEALED_SUFFIX);
+            boolean sealed = healed || file.endsWith(SEALED_SUFFIX);
+            int end = file.length() - suffix(sealed, healed).length();
+            try {
+                Name name =
+                        new Name(
+                                Long.parseLong(file.substring(0, Math.max(0, end))),
+                                sealed,
+                                healed);
+                if (name.toString().equals(file)) {
+                    return name;
+                }
+            } catch (NumberFormatException notANumber) {
+                // Said below.
+            }
+            throw new IOException(file + " is no file of a change log");
+        }
+
+        String unfinished() {
+            return this + UNFINISHED_SUFFIX;
+        }
+
+        @Override
+        public int compareTo(Name other) {
+            return Long.compare(number, other.number);
+        }
+
+        @Override
+        public String toString() {
+            String digits = Long.toString(number);
+            return "0".repeat(Math.max(0, DIGITS - digits.length()))
+                    + digits
+                    + suffix(sealed, healed);
+        }
+
+        /** The format of its records. */
+        RecordFormat format(UUID node) {
+            return new RecordFormat(node, number << 1 | (sealed ? 1 : 0));
+        }
+
+        void writeHeader(DiskFile file, UUID node, int version) throws IOException {
+            file.write(new FileHeader(MAGIC, version, sealed, node, number).encode(), 0);
+        }
+    }
+
+    static ChangeFile sealed(Name name, long sizeBytes, SectionWriter.Section section) {
+        return new ChangeFile(
+                name,
+                1,
+                sizeBytes,
+                section.index(),
+                section.oldestMillis(),
+                section.newestMillis());
+    }
+
+    /**
+     * Fails where another version wrote the file. A damaged header fails nothing: every record says
+     * by its checksum where it belongs.
+     */
+    static void checkVersion(DiskFile file) throws IOException {
+        FileHeader header = FileHeader.decode(read(file, 0, HEADER_BYTES));
+        if (header != null && header.magic() == MAGIC && header.version() != FORMAT_VERSION) {
+            throw new OtherFormatException(file.name(), header.version(), FORMAT_VERSION);
+        }
+    }
+
+    /** Returns whether the file's header is sound and names this node. */
+    static boolean isOf(UUID node, Disk disk, String name) {
+        try (DiskFile file = disk.open(name)) {
+            FileHeader header = FileHeader.decode(read(file, 0, HEADER_BYTES));
+            return header != null && header.node().equals(node);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /**
+     * Reads a part of a file. What the device cannot read, or the file lacks, is damage like any
+     * other: there are zeros in its place, which no checksum takes for what was written.
+     */
+    static ByteBuffer read(DiskFile file, long offset, int length) throws ClosedChannelException {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        read(file, offset, bytes);
+        return bytes;
+    }
+
+    /**
+     * Fills a whole buffer in the same way.
+     *
+     * @return whether all of it could be read
+     */
+    static boolean read(DiskFile file, long offset, ByteBuffer target)
+            throws ClosedChannelException {
+        boolean whole = readsAll(file, target.clear(), offset);
+        int end = whole ? target.capacity() : 0;
+        while (end < target.capacity()) {
+            int at = end;
+            int inPage = (int) ((offset + at) % DiskFile.PAGE_BYTES);
+            end = Math.min(target.capacity(), at + DiskFile.PAGE_BYTES - inPage);
+            ByteBuffer page = target.slice(at, end - at);
+            if (!readsAll(file, page, offset + at)) {
+                page.clear().put(new byte[end - at]);
+            }
+        }
+        target.clear();
+        return whole;
+    }
+
+    private static boolean readsAll(DiskFile file, ByteBuffer target, long offset)
+            throws ClosedChannelException {
+        try {
+            file.read(target, offset);
+            return true;
+        } catch (ClosedChannelException e) {
+            throw e; // Of a reader that was stopped, which says nothing of the file.
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

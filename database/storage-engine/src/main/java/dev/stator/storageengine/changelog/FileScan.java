@@ -1,0 +1,279 @@
+package dev.stator.storageengine.changelog;
+
+import static dev.stator.storageengine.changelog.RecordFormat.HEAD_BYTES;
+
+import dev.stator.storageengine.changelog.BlockIndex.Block;
+import dev.stator.storageengine.changelog.RecordFormat.Found;
+import dev.stator.storageengine.changelog.RecordFormat.Head;
+import dev.stator.storageengine.changelog.RecordFormat.Kind;
+import dev.stator.storageengine.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out what a file holds: from the index of a sealed file, else from all its records.
+ *
+ * <p>Where the records of a file that grows stop being valid, they are the remains of a flush that
+ * never ended, or something durable was damaged. A section is written only once the one before was
+ * synced, and a record behind it says so as well: so what lies before any of these is damaged, and
+ * the rest is a torn tail. The last section counts where it is whole: nobody knows whether it was
+ * synced. What cannot be told from a torn tail is damage to the last flush before a power failure.
+ *
+ * <p>A damaged block is known from its head and from the index of its section; of these two one is
+ * enough.
+ */
+final class FileScan {
+    private static final int SEARCH_BYTES = 256 << 10;
+    private static final int WALK_BYTES = 4 << 10;
+
+    private final DiskFile file;
+    private final RecordFormat format;
+    private final boolean sealed;
+    private final long size;
+
+    private ByteBuffer window = ByteBuffer.allocate(0);
+    private long windowStart;
+
+    /** By number. */
+    private final SortedMap<Integer, Section> sections = new TreeMap<>();
+
+    /** Everything up to this section was synced. */
+    private int syncedSection;
+
+    private boolean hasHoles;
+
+    /** The device has failed to read a part, which no unfinished write does. */
+    private boolean unreadable;
+
+    /** What was found of a section. */
+    private static final class Section {
+        /** By offset. */
+        private final SortedMap<Long, Block> blocks = new TreeMap<>();
+
+        /** Of its valid heads. */
+        private int heads;
+
+        private boolean ended;
+
+        /** All its blocks are known, damaged or not. */
+        private boolean known;
+
+        private long oldestMillis = Long.MAX_VALUE;
+        private long newestMillis = Long.MIN_VALUE;
+    }
+
+    /**
+     * What a file holds.
+     *
+     * @param clean nothing in it is damaged or torn, and all of it is durable: it may grow further
+     * @param complete all blocks are known that were ever durable
+     * @param tornBytes the size of what was cut off
+     */
+    record Result(ChangeFile file, boolean clean, boolean complete, long tornBytes) {}
+
+    private FileScan(DiskFile file, RecordFormat format, boolean sealed) throws IOException {
+        this.file = file;
+        this.format = format;
+        this.sealed = sealed;
+        this.size = file.size();
+    }
+
+    static Result scan(DiskFile file, ChangeFile.Name name, RecordFormat format)
+            throws IOException {
+        ChangeFile.checkVersion(file);
+        FileScan scan = new FileScan(file, format, name.sealed());
+        ChangeFile indexed = name.sealed() ? scan.byIndex(name) : null;
+        return indexed != null ? new Result(indexed, true, true, 0) : scan.byRecords(name);
+    }
+
+    /** Null where the end of the file or its index is damaged. */
+    private @Nullable ChangeFile byIndex(ChangeFile.Name name) throws IOException {
+        Found end = headAt(size - HEAD_BYTES);
+        if (end == null || end.head().kind() != Kind.SYNCED) {
+            return null;
+        }
+        long offset = end.head().group();
+        Found found = headAt(offset);
+        ByteBuffer body = found == null ? null : bodyOf(found, offset);
+        if (body == null) {
+            return null;
+        }
+        Head head = end.head();
+        return new ChangeFile(
+                name, 1, size, BlockIndex.decode(body), head.afterLsn(), head.newestMillis());
+    }
+
+    // ---- Records
+
+    private Result byRecords(ChangeFile.Name name) throws IOException {
+        long offset = ChangeFile.HEADER_BYTES;
+        int section = 1;
+        while (offset < size) {
+            Found found = headAt(offset);
+            if (found == null) {
+                long next = nextRecord(offset + 1);
+                if (next < 0) {
+                    break;
+                }
+                skip(section, next - offset);
+                offset = next;
+            } else {
+                section = found.head().section();
+                take(found, offset);
+                offset += HEAD_BYTES + found.bodyBytes();
+            }
+        }
+        return result(name, Math.max(0, size - offset));
+    }
+
+    private void skip(int number, long bytes) {
+        Section section = section(number);
+        hasHoles = true;
+        // The index alone is missing.
+        section.known |= bytes == HEAD_BYTES + (long) section.heads * BlockIndex.BLOCK_BYTES;
+    }
+
+    private Section section(int number) {
+        return sections.computeIfAbsent(number, _ -> new Section());
+    }
+
+    private void take(Found found, long offset) throws IOException {
+        Head head = found.head();
+        Section section = section(head.section());
+        section.newestMillis = Math.max(section.newestMillis, head.newestMillis());
+        section.oldestMillis =
+                Math.min(
+                        section.oldestMillis,
+                        head.kind() == Kind.BLOCK ? head.newestMillis() : head.afterLsn());
+        int before = head.kind() == Kind.SYNCED || sealed ? head.section() : head.section() - 1;
+        syncedSection = Math.max(syncedSection, before);
+        switch (head.kind()) {
+            case BLOCK -> {
+                section.heads++;
+                int length = HEAD_BYTES + found.bodyBytes();
+                section.blocks.put(
+                        offset,
+                        new Block(head.group(), head.afterLsn(), head.lastLsn(), offset, length));
+            }
+            case INDEX -> {
+                section.ended = true;
+                section.known |= head.group() == section.heads;
+                ByteBuffer body = bodyOf(found, offset);
+                if (body != null) {
+                    section.known = true;
+                    BlockIndex index = BlockIndex.decode(body);
+                    for (int i = 0; i < index.size(); i++) {
+                        Block block = index.block(i);
+                        section.blocks.put(block.offset(), block);
+                    }
+                }
+            }
+            case SYNCED -> {}
+        }
+    }
+
+    private Result result(ChangeFile.Name name, long tornBytes) throws IOException {
+        int last = sealed ? 1 : syncedSection;
+        Section unsynced = sections.get(last + 1);
+        boolean torn = tornBytes > 0;
+        if (unsynced != null) {
+            if (isWhole(unsynced)) {
+                last++;
+            } else {
+                torn = true;
+            }
+        }
+        BlockIndex index = BlockIndex.EMPTY;
+        boolean complete = !torn || !unreadable;
+        long oldest = Long.MAX_VALUE;
+        long newest = Long.MIN_VALUE;
+        for (int number = 1; number <= last; number++) {
+            Section section = sections.get(number);
+            if (section == null) {
+                complete = false;
+                continue;
+            }
+            complete &= section.known;
+            index = index.plus(inOrder(section));
+            oldest = Math.min(oldest, section.oldestMillis);
+            newest = Math.max(newest, section.newestMillis);
+        }
+        boolean clean =
+                last > 0 && last == syncedSection && !torn && !hasHoles && complete && !sealed;
+        return new Result(
+                new ChangeFile(name, last, size, index, oldest, newest),
+                clean,
+                complete,
+                torn ? Math.max(1, tornBytes) : 0);
+    }
+
+    /** Blocks are written in the order of the index. */
+    private static BlockIndex inOrder(Section section) {
+        BlockIndex.Builder index = new BlockIndex.Builder();
+        section.blocks.values().forEach(index::add);
+        return index.build();
+    }
+
+    private boolean isWhole(Section section) throws IOException {
+        if (!section.ended || !section.known) {
+            return false;
+        }
+        for (Map.Entry<Long, Block> block : section.blocks.entrySet()) {
+            Found found = headAt(block.getKey());
+            if (found == null || bodyOf(found, block.getKey()) == null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    // ---- Bytes
+
+    /** The head at an offset whose body ends within the file, or null. */
+    private @Nullable Found headAt(long offset) throws IOException {
+        if (offset < ChangeFile.HEADER_BYTES || !load(offset, HEAD_BYTES, WALK_BYTES)) {
+            return null;
+        }
+        Found found = format.head(window, (int) (offset - windowStart), offset);
+        return found != null && found.bodyBytes() <= size - offset - HEAD_BYTES ? found : null;
+    }
+
+    /** The body behind a head, or null where it is damaged. */
+    private @Nullable ByteBuffer bodyOf(Found found, long offset) throws IOException {
+        ByteBuffer body = read(offset + HEAD_BYTES, found.bodyBytes());
+        return format.isWhole(found, body, 0) ? body : null;
+    }
+
+    /** Where the next record begins, at any byte from an offset on; -1 where there is none. */
+    private long nextRecord(long from) throws IOException {
+        for (long offset = from; load(offset, HEAD_BYTES, SEARCH_BYTES); offset++) {
+            if (RecordFormat.mayBegin(window, (int) (offset - windowStart))
+                    && headAt(offset) != null) {
+                return offset;
+            }
+        }
+        return -1;
+    }
+
+    private boolean load(long offset, int length, int ahead) throws IOException {
+        if (offset >= windowStart && offset + length <= windowStart + window.limit()) {
+            return true;
+        }
+        if (offset + length > size) {
+            return false;
+        }
+        window = read(offset, (int) Math.min(ahead, size - offset));
+        windowStart = offset;
+        return true;
+    }
+
+    private ByteBuffer read(long offset, int length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        unreadable |= !ChangeFile.read(file, offset, bytes);
+        return bytes;
+    }
+}

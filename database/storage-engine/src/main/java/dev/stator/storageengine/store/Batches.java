@@ -1,0 +1,58 @@
+package dev.stator.storageengine.store;
+
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.store.StoreWrite;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sums up the batches that a store writes together. */
+final class Batches {
+    /** What a change takes in a batch of RocksDB besides key and value, the checksum included. */
+    private static final int WRITE_OVERHEAD_BYTES = 24;
+
+    private static final int RESERVED_BYTES_MAX = 16 << 20;
+
+    private Batches() {}
+
+    /** All batches are written together, so only the last position of a group is ever seen. */
+    static Collection<StoreBatch> lastOfEachGroup(List<StoreBatch> batches) {
+        Map<Long, StoreBatch> last = new LinkedHashMap<>();
+        for (StoreBatch batch : batches) {
+            last.put(batch.groupId(), batch);
+        }
+        return last.values();
+    }
+
+    static int deletes(List<StoreBatch> batches) {
+        int deletes = 0;
+        for (StoreBatch batch : batches) {
+            for (StoreWrite write : batch.writes()) {
+                deletes += write instanceof StoreWrite.Delete ? 1 : 0;
+            }
+        }
+        return deletes;
+    }
+
+    /** For the batch to be built in one piece: its memory grows by being copied. */
+    static int expectedBytes(List<StoreBatch> batches) {
+        long bytes = 0;
+        for (StoreBatch batch : batches) {
+            for (StoreWrite write : batch.writes()) {
+                bytes += WRITE_OVERHEAD_BYTES + write.key().length;
+                if (write instanceof StoreWrite.Put put) {
+                    bytes += put.value().length();
+                }
+            }
+        }
+        return (int) Math.min(bytes, RESERVED_BYTES_MAX);
+    }
+
+    static boolean writesInto(StoreRange range, List<StoreBatch> batches) {
+        return batches.stream()
+                .flatMap(batch -> batch.writes().stream())
+                .anyMatch(write -> range.contains(write.key()));
+    }
+}

@@ -1,0 +1,59 @@
+package dev.stator.storageengine.store;
+
+import dev.stator.protocol.store.StoreValue;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * A value as it is stored: its bytes, then a CRC32C (4 bytes, big-endian) over the key and them, so
+ * that a value that comes to lie under another key is found as well.
+ */
+final class ChecksummedValue {
+    private static final int CHECKSUM_BYTES = 4;
+
+    private ChecksummedValue() {}
+
+    static byte[] encode(byte[] key, StoreValue value) {
+        byte[] stored = new byte[sizeOf(value)];
+        write(ByteBuffer.wrap(stored), key, value);
+        return stored;
+    }
+
+    /** The bytes that a value takes with its checksum. */
+    static int sizeOf(StoreValue value) {
+        return value.length() + CHECKSUM_BYTES;
+    }
+
+    /** Writes a value and its checksum, big-endian. */
+    static void write(ByteBuffer target, byte[] key, StoreValue value) {
+        target.put(value.array(), value.from(), value.length()).putInt(checksum(key, value));
+    }
+
+    static byte[] decode(byte[] key, byte[] stored) throws CorruptItemException {
+        return decode(key, stored, stored.length);
+    }
+
+    /** Of the first bytes of an array, which the result does not share. */
+    static byte[] decode(byte[] key, byte[] stored, int storedBytes) throws CorruptItemException {
+        int length = storedBytes - CHECKSUM_BYTES;
+        if (length < 0) {
+            throw new CorruptItemException(key);
+        }
+        int checksum = 0;
+        for (int i = 0; i < CHECKSUM_BYTES; i++) {
+            checksum = (checksum << 8) | (stored[length + i] & 0xff);
+        }
+        if (checksum != checksum(key, new StoreValue(stored, 0, length))) {
+            throw new CorruptItemException(key);
+        }
+        return Arrays.copyOf(stored, length);
+    }
+
+    static int checksum(byte[] key, StoreValue value) {
+        CRC32C crc = new CRC32C();
+        crc.update(key);
+        crc.update(value.array(), value.from(), value.length());
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,40 @@
+package dev.stator.storageengine.store;
+
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.store.StoreRanges;
+import java.util.List;
+
+/**
+ * The keys at which reads of a store have met damage, until a range delete covers them. They are in
+ * memory only: after a restart the next read finds them again. Used by any thread.
+ */
+final class FailedKeys {
+    /** Further ones are noted once some of these are repaired. */
+    private static final int KEYS_MAX = 256;
+
+    private volatile StoreRanges keys = StoreRanges.NONE;
+
+    synchronized void note(byte[] key) {
+        if (keys.ranges().size() < KEYS_MAX) {
+            keys = keys.with(StoreRange.of(key.clone()));
+        }
+    }
+
+    /** The store has written these batches. */
+    void written(List<StoreBatch> batches) {
+        if (!keys.isEmpty()) {
+            synchronized (this) {
+                keys = Holes.withoutDeleted(keys, batches);
+            }
+        }
+    }
+
+    synchronized void forget(StoreRanges gone) {
+        keys = keys.without(gone);
+    }
+
+    StoreRanges with(Holes holes) {
+        return holes.keys().with(keys.ranges());
+    }
+}

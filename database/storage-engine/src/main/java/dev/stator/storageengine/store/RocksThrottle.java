@@ -1,0 +1,174 @@
+package dev.stator.storageengine.store;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the flushes, compactions and deletions of a RocksDB at its {@link BackgroundRate}. It has
+ * no thread: the rate is set by the writes, flushes and ingestions of the store, which are all that
+ * adds to its debt, and by the gets that read files, which a rate of past writes would slow.
+ */
+final class RocksThrottle {
+    /** Of files that wait to be deleted; further ones go at once. */
+    static final long TRASH_BYTES_MAX = 512L << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RocksThrottle.class);
+    private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final RocksDB db;
+    private final ColumnFamilyHandle items;
+    private final ColumnFamilyHandle positions;
+    private final RocksSettings settings;
+    private final Path directory;
+    private final BackgroundRate rate = new BackgroundRate(System.nanoTime());
+
+    private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, 0, 0, 0);
+    private volatile long lookAtNanos = System.nanoTime();
+    private volatile boolean hasRead;
+    private int flushes;
+    private boolean ended;
+
+    /** Of the largest one under way. */
+    private long flushBytes;
+
+    interface Work {
+        void run() throws RocksDBException;
+    }
+
+    RocksThrottle(
+            RocksDB db,
+            ColumnFamilyHandle items,
+            ColumnFamilyHandle positions,
+            RocksSettings settings,
+            Path directory) {
+        this.db = db;
+        this.items = items;
+        this.positions = positions;
+        this.settings = settings;
+        this.directory = directory;
+    }
+
+    /** Before the write, which may wait for a flush. */
+    synchronized void onWrite(long bytes, int deletes) throws RocksDBException {
+        long now = System.nanoTime();
+        rate.onWrite(bytes, now);
+        rate.onDeletes(deletes, now);
+        if (now - lookAtNanos >= 0) {
+            look();
+        }
+        adjust();
+    }
+
+    /** A get has read from a file. */
+    void onRead() throws RocksDBException {
+        hasRead = true;
+        if (System.nanoTime() - lookAtNanos >= 0) {
+            synchronized (this) {
+                look();
+                adjust();
+            }
+        }
+    }
+
+    /** Runs what may wait for a flush, and leaves a file more. */
+    void flushing(Work work) throws RocksDBException {
+        long bytes = db.getLongProperty(items, "rocksdb.cur-size-all-mem-tables");
+        try {
+            onFlushBegun(bytes);
+            work.run();
+        } finally {
+            onFlushEnded();
+        }
+    }
+
+    private synchronized void onFlushBegun(long bytes) throws RocksDBException {
+        flushes++;
+        flushBytes = Math.max(flushBytes, bytes);
+        look();
+        adjust();
+    }
+
+    private synchronized void onFlushEnded() throws RocksDBException {
+        if (--flushes == 0) {
+            flushBytes = 0;
+        }
+        look();
+        adjust();
+    }
+
+    /** Reads wait for a compaction that is about to begin. */
+    synchronized void hurry() {
+        rate.hurry(System.nanoTime());
+        adjust();
+    }
+
+    /** Whether the disk has room for a compaction that could also be left out. */
+    synchronized boolean hasRoom() throws RocksDBException {
+        look();
+        return !debt.lacksRoom();
+    }
+
+    /** RocksDB begins no compaction by itself any more, and stalls no write for the lack of one. */
+    void stopCompacting() {
+        for (ColumnFamilyHandle family : List.of(items, positions)) {
+            try {
+                db.setOptions(
+                        family,
+                        MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(true)
+                                .build());
+            } catch (RocksDBException e) {
+                LOG.warn("{} may still be compacting: {}", directory, e.getMessage());
+            }
+        }
+    }
+
+    /** The store has no clients any more. */
+    synchronized void end() {
+        ended = true;
+        adjust();
+    }
+
+    /** Of level 0 of the items. */
+    long newestFiles() throws RocksDBException {
+        return newestFiles(items);
+    }
+
+    private long newestFiles(ColumnFamilyHandle family) throws RocksDBException {
+        return Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
+    }
+
+    private void look() throws RocksDBException {
+        lookAtNanos = System.nanoTime() + LOOK_EVERY_NANOS;
+        if (hasRead) {
+            hasRead = false;
+            rate.onRead(System.nanoTime());
+        }
+        debt =
+                new BackgroundRate.Debt(
+                        // Both wait for the same threads.
+                        Math.max(newestFiles(items), newestFiles(positions)),
+                        db.getLongProperty(items, "rocksdb.estimate-pending-compaction-bytes"),
+                        db.getLongProperty(items, "rocksdb.live-sst-files-size"),
+                        directory.toFile().getUsableSpace());
+        // RocksDB knows no limit but a share of all its files, the trash included.
+        double trashBytesMax = debt.lacksRoom() ? 0 : TRASH_BYTES_MAX;
+        settings.deleter.setMaxTrashDBRatio(trashBytesMax / (settings.deleter.getTotalSize() + 1));
+    }
+
+    private void adjust() {
+        long bytesPerSecond =
+                ended
+                        ? BackgroundRate.BYTES_PER_SECOND_MAX
+                        : rate.bytesPerSecond(debt, flushBytes, System.nanoTime());
+        settings.limiter.setBytesPerSecond(bytesPerSecond);
+        settings.deleter.setDeleteRateBytesPerSecond(bytesPerSecond);
+    }
+}

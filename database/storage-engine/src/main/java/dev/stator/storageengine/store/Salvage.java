@@ -1,0 +1,99 @@
+package dev.stator.storageengine.store;
+
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.replication.Invariants;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Copies all that can be read of a store with a damaged file into a new one, step by step. What
+ * cannot be read becomes {@link Holes}. The new store has the positions of the old one, and is
+ * given every batch that the old one takes meanwhile. So it ends with the same rows outside its
+ * holes.
+ *
+ * <p>Steps and batches must not overlap in time.
+ */
+final class Salvage implements AutoCloseable {
+    /** Nothing reads the new store before it is opened again. */
+    private static final long CACHE_BYTES = 1 << 20;
+
+    private static final long MEMTABLE_BYTES_MAX = 16L << 20;
+
+    private final RocksPartitionStore damaged;
+    private final RocksPartitionStore sound;
+    private byte[] cursor = {};
+
+    /**
+     * @param directory of the new store
+     */
+    Salvage(RocksPartitionStore damaged, Path directory, RocksStoreOptions options)
+            throws IOException {
+        this.damaged = damaged;
+        this.sound =
+                RocksPartitionStore.create(
+                        directory,
+                        new RocksStoreOptions(
+                                CACHE_BYTES,
+                                Math.min(options.memtableBytes(), MEMTABLE_BYTES_MAX)));
+    }
+
+    /** To be called before anything else. */
+    void begin() throws IOException {
+        List<StoreBatch> positions = new ArrayList<>();
+        damaged.appliedPositions()
+                .forEach((group, at) ->
+                        positions.add(
+                                new StoreBatch(
+                                        group, at.appliedLsn(), at.state(), List.of(), List.of())));
+        sound.write(positions);
+        sound.amend(List.of(), damaged.holes());
+    }
+
+    /** The old store has taken these batches. */
+    void follow(List<StoreBatch> batches) throws IOException {
+        sound.write(batches);
+    }
+
+    /**
+     * Copies the next rows, and returns whether there may be more. The store's writes wait
+     * meanwhile.
+     */
+    boolean step() throws IOException {
+        SoundRows step = SoundRows.read(damaged, new StoreRange(cursor, DamageSearch.END));
+        Holes holes = sound.holes();
+        sound.amend(
+                List.copyOf(step.rows()),
+                step.lostTo().map(to -> holes.with(new StoreRange(step.end(), to))).orElse(holes));
+        cursor = step.next();
+        return Arrays.compareUnsigned(cursor, DamageSearch.END) < 0;
+    }
+
+    /** Copies the rows from this key on once more. */
+    void rewindTo(byte[] key) {
+        if (Arrays.compareUnsigned(key, cursor) < 0) {
+            cursor = key;
+        }
+    }
+
+    /** Makes the new store durable, and closes it. */
+    void finish() throws IOException {
+        Invariants.check(
+                Arrays.compareUnsigned(cursor, DamageSearch.END) >= 0,
+                "a copy replaces a store only after its last key");
+        Invariants.check(
+                sound.appliedPositions().equals(damaged.appliedPositions()),
+                "a copy replaces a store only with the same positions",
+                sound.appliedPositions(),
+                damaged.appliedPositions());
+        sound.close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        sound.closeWithoutFlush();
+    }
+}

@@ -1,0 +1,158 @@
+package dev.stator.storageengine.store;
+
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.storagenode.vector.VectorBlock;
+import dev.stator.storagenode.vector.VectorCache;
+import java.lang.ref.SoftReference;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The vector cache of a process. A full cache gives up only blocks that have been idle for a while:
+ * each search passes all of its blocks, so evicting the least recently used would leave no hit at
+ * all.
+ */
+public final class SharedVectorCache implements VectorCache {
+    static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /**
+     * One page builds at most this part of the capacity. Nothing is built for less than half of
+     * that.
+     */
+    private static final int PAGE_PART = 20;
+
+    private record Use(Object owner, long atNanos) {}
+
+    private static final class Content {
+        /** By the first keys of the blocks. Never iterated. */
+        private final Map<Object, NavigableMap<byte[], VectorBlock>> byOwner = new HashMap<>();
+
+        /** The least recently used comes first. */
+        private final SequencedMap<VectorBlock, Use> uses = new LinkedHashMap<>();
+
+        private long bytes;
+
+        void remove(VectorBlock block) {
+            Object owner = Objects.requireNonNull(uses.remove(block)).owner();
+            NavigableMap<byte[], VectorBlock> own = Objects.requireNonNull(byOwner.get(owner));
+            own.remove(block.range().from());
+            if (own.isEmpty()) {
+                byOwner.remove(owner);
+            }
+            bytes -= block.memoryBytes();
+        }
+    }
+
+    private final long capacityBytes;
+    private final LongSupplier clock;
+    private Supplier<@Nullable Content> held = () -> null;
+
+    /** Returns a cache that the garbage collector empties before the heap runs out. */
+    public static SharedVectorCache soft(long capacityBytes) {
+        return new SharedVectorCache(capacityBytes, System::nanoTime);
+    }
+
+    /** Returns a cache whose content follows from its calls and its clock alone. */
+    public static SharedVectorCache deterministic(long capacityBytes, LongSupplier nanos) {
+        SharedVectorCache cache = new SharedVectorCache(capacityBytes, nanos);
+        Content content = new Content();
+        cache.held = () -> content;
+        return cache;
+    }
+
+    private SharedVectorCache(long capacityBytes, LongSupplier clock) {
+        this.capacityBytes = capacityBytes;
+        this.clock = clock;
+    }
+
+    private Content content() {
+        Content content = held.get();
+        if (content == null) {
+            content = new Content();
+            held = new SoftReference<>(content)::get;
+        }
+        return content;
+    }
+
+    @Override
+    public synchronized List<VectorBlock> find(
+            Object owner, StoreRange range, PartitionRequest.PageBounds page) {
+        Content content = content();
+        NavigableMap<byte[], VectorBlock> own = content.byOwner.get(owner);
+        if (own == null) {
+            return List.of();
+        }
+        List<VectorBlock> found = new ArrayList<>();
+        Use use = new Use(owner, clock.getAsLong());
+        long entries = 0;
+        long bytes = 0;
+        for (VectorBlock block : own.tailMap(range.from()).values()) {
+            if (!range.contains(block.range()) || page.areReachedBy(entries, bytes)) {
+                break;
+            }
+            found.add(block);
+            content.uses.putLast(block, use);
+            entries += block.entryCount();
+            bytes += block.entryBytes();
+        }
+        return found;
+    }
+
+    @Override
+    public synchronized long roomBytes() {
+        long wanted = capacityBytes / PAGE_PART;
+        long free = makeRoom(content(), wanted);
+        return free < wanted / 2 ? 0 : Math.min(free, wanted);
+    }
+
+    /** Evicts idle blocks until so many bytes are free, and returns how many are. */
+    private long makeRoom(Content content, long wantedBytes) {
+        while (capacityBytes - content.bytes < wantedBytes
+                && !content.uses.isEmpty()
+                && clock.getAsLong() - content.uses.firstEntry().getValue().atNanos()
+                        >= IDLE_NANOS) {
+            content.remove(content.uses.firstEntry().getKey());
+        }
+        return capacityBytes - content.bytes;
+    }
+
+    @Override
+    public synchronized void keep(Object owner, VectorBlock block) {
+        Content content = content();
+        drop(owner, block.range());
+        if (makeRoom(content, block.memoryBytes()) >= block.memoryBytes()) {
+            content.byOwner
+                    .computeIfAbsent(owner, _ -> new TreeMap<>(Arrays::compareUnsigned))
+                    .put(block.range().from(), block);
+            content.uses.put(block, new Use(owner, clock.getAsLong()));
+            content.bytes += block.memoryBytes();
+        }
+    }
+
+    @Override
+    public synchronized void drop(Object owner, StoreRange range) {
+        Content content = content();
+        NavigableMap<byte[], VectorBlock> own = content.byOwner.get(owner);
+        if (own == null) {
+            return;
+        }
+        Map.Entry<byte[], VectorBlock> last;
+        while ((last = own.lowerEntry(range.to())) != null
+                && last.getValue().range().intersects(range)) {
+            content.remove(last.getValue());
+        }
+    }
+}

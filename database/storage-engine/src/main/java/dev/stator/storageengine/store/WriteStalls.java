@@ -1,0 +1,46 @@
+package dev.stator.storageengine.store;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * RocksDB stalls the writes and flushes of a column family whose level 0 has many files, until they
+ * are compacted. Where compactions lack room that would be for ever, and the deletion of a table
+ * needs a flush. So the stalls are switched off meanwhile. Single owner.
+ */
+final class WriteStalls {
+    private static final int NEVER_FILES = 1 << 20;
+
+    private final RocksDB db;
+    private final ColumnFamilyHandle family;
+    private final ColumnFamilyOptions usual;
+    private boolean areOff;
+
+    WriteStalls(RocksDB db, ColumnFamilyHandle family, ColumnFamilyOptions usual) {
+        this.db = db;
+        this.family = family;
+        this.usual = usual;
+    }
+
+    void adjust(boolean compactionsLackRoom) throws RocksDBException {
+        if (!compactionsLackRoom && !areOff) {
+            return;
+        }
+        long files = Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
+        boolean areMany = files >= BackgroundRate.NEWEST_FILES_MAX;
+        if (areMany != areOff) {
+            areOff = areMany; // The options hold even where their file cannot be written.
+            db.setOptions(
+                    family,
+                    MutableColumnFamilyOptions.builder()
+                            .setLevel0SlowdownWritesTrigger(
+                                    areOff ? NEVER_FILES : usual.level0SlowdownWritesTrigger())
+                            .setLevel0StopWritesTrigger(
+                                    areOff ? NEVER_FILES : usual.level0StopWritesTrigger())
+                            .build());
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.stator.storageengine.store;
+
+import static dev.stator.storageengine.store.BackgroundRate.BYTES_PER_SECOND_MAX;
+import static dev.stator.storageengine.store.BackgroundRate.BYTES_PER_SECOND_MIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.storageengine.store.BackgroundRate.Debt;
+import org.junit.jupiter.api.Test;
+
+class BackgroundRateTest {
+    private static final long MIB = 1L << 20;
+    private static final long GIB = 1L << 30;
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final long ROOM = 100 * GIB;
+    private static final Debt LITTLE = new Debt(4, 60 * MIB, 200 * MIB, ROOM);
+
+    private long nowNanos = -5 * SECOND_NANOS;
+    private final BackgroundRate rate = new BackgroundRate(nowNanos);
+
+    /** For ten seconds, five times in each, as a store is written to. */
+    private void write(long bytesPerSecond) {
+        for (int i = 0; i < 50; i++) {
+            nowNanos += SECOND_NANOS / 5;
+            rate.onWrite(bytesPerSecond / 5, nowNanos);
+        }
+    }
+
+    private long with(Debt debt) {
+        return rate.bytesPerSecond(debt, 0, nowNanos);
+    }
+
+    @Test
+    void fewWritesAndLittleDebtGetTheLowestRate() {
+        write(MIB / 4);
+
+        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+    }
+
+    @Test
+    void itStaysWellAheadOfWritesAndFallsAfterThem() {
+        write(20 * MIB);
+        assertThat(with(LITTLE)).isBetween(160 * MIB, 180 * MIB);
+
+        nowNanos += 10 * SECOND_NANOS;
+        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+    }
+
+    @Test
+    void getsThatReadFilesHurryALevelZeroThatIsDue() {
+        rate.onRead(nowNanos);
+
+        assertThat(with(new Debt(3, 60 * MIB, 200 * MIB, ROOM))).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(LITTLE)).isEqualTo(64 * MIB);
+        assertThat(with(new Debt(6, 60 * MIB, 200 * MIB, ROOM))).isEqualTo(256 * MIB);
+        nowNanos += 5 * SECOND_NANOS;
+        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+    }
+
+    @Test
+    void oneBurstOfWritesRaisesItLittle() {
+        rate.onWrite(4 * MIB, nowNanos);
+
+        assertThat(with(LITTLE)).isLessThan(20 * MIB);
+    }
+
+    @Test
+    void aFlushGetsItsBytesInASecond() {
+        assertThat(rate.bytesPerSecond(LITTLE, 26 * MIB, nowNanos)).isEqualTo(26 * MIB);
+    }
+
+    @Test
+    void pendingCompactionsGetTheirBytesInFiveMinutes() {
+        assertThat(with(new Debt(0, 30_000 * MIB, 0, ROOM))).isEqualTo(100 * MIB);
+    }
+
+    @Test
+    void aLargeStoreCanBeReadInAnHour() {
+        assertThat(with(new Debt(0, 0, 360_000 * MIB, ROOM))).isEqualTo(100 * MIB);
+    }
+
+    @Test
+    void newestFilesBringTheHighestRateOnceCopiesWait() {
+        assertThat(with(new Debt(8, 0, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(10, 0, 0, ROOM))).isEqualTo(4 * BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(12, 0, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MAX);
+        assertThat(with(new Debt(72, Long.MAX_VALUE, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MAX);
+    }
+
+    @Test
+    void manyDeletesRaiseItUntilTheirTombstonesAreFlushedAndCompacted() {
+        rate.onDeletes(9_000, nowNanos);
+        nowNanos += 61 * SECOND_NANOS;
+        rate.onDeletes(9_000, nowNanos);
+        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+
+        rate.onDeletes(1_000, nowNanos);
+        nowNanos += 59 * SECOND_NANOS;
+        assertThat(with(LITTLE)).isEqualTo(BackgroundRate.BYTES_PER_SECOND_HURRIED);
+
+        nowNanos += 2 * SECOND_NANOS;
+        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+    }
+
+    @Test
+    void aNearlyFullDiskGetsTheHighestRate() {
+        assertThat(with(new Debt(0, 0, 0, GIB - 1))).isEqualTo(BYTES_PER_SECOND_MAX);
+    }
+}

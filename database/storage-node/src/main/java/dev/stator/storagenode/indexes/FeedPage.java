@@ -1,0 +1,70 @@
+package dev.stator.storagenode.indexes;
+
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.storagenode.partition.PartitionHost.Collector;
+import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
+import org.jspecify.annotations.Nullable;
+
+/** Collects a page of what a feed reads. Used by one thread at a time. */
+abstract class FeedPage implements Collector {
+    /** A page ends with the record or item that reaches so many, or {@link FeedHost#PAGE_BYTES}. */
+    private static final int COUNT = 1_000;
+
+    private long bytes;
+    private int count;
+    private byte @Nullable [] corruptKey;
+    private String corruptDetail = "";
+
+    boolean full() {
+        return bytes >= FeedHost.PAGE_BYTES || count >= COUNT;
+    }
+
+    void count(long bytesOfOne) {
+        bytes += bytesOfOne;
+        count++;
+    }
+
+    abstract void add(byte[] key, byte[] value);
+
+    /** Whether the page goes on behind a row that cannot be decoded. */
+    abstract boolean skipsUndecodable();
+
+    @Override
+    public boolean collect(byte[] key, byte[] value) {
+        try {
+            add(key, value);
+        } catch (MalformedEncodingException e) {
+            corruptKey = key;
+            corruptDetail = String.valueOf(e.getMessage());
+            return skipsUndecodable();
+        }
+        count(value.length);
+        return !full();
+    }
+
+    /**
+     * Fills it from the store.
+     *
+     * @param sound not called where the page ends at a row that cannot be decoded
+     */
+    void read(FeedHost host, StoreRange range, Runnable sound) {
+        host.scan(
+                range,
+                this,
+                new ScanEnd() {
+                    @Override
+                    public void done() {
+                        if (corruptKey != null) {
+                            host.corrupt(corruptKey, corruptDetail);
+                        }
+                        if (corruptKey == null || skipsUndecodable()) {
+                            sound.run();
+                        }
+                    }
+
+                    @Override
+                    public void damaged() {} // The host waits for the repair, and reads on.
+                });
+    }
+}

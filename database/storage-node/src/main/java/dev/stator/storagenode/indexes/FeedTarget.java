@@ -1,0 +1,189 @@
+package dev.stator.storagenode.indexes;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.Command.Change;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
+import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
+import dev.stator.protocol.messages.IndexMessage.EntriesListed;
+import dev.stator.protocol.messages.IndexMessage.ListEntries;
+import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.partitions.FeedPosition;
+import dev.stator.protocol.partitions.Members;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition of an index, as a feed sees it: where it is, and the one message on its way there.
+ * A message is repeated until it is answered, at one member after the other where nobody is known
+ * to lead.
+ */
+final class FeedTarget {
+    /** After this a message or its answer is taken for lost. */
+    static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Before one that cannot take anything now is asked again. */
+    static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    private final FeedHost host;
+    private final GroupId group;
+    private final KeyRange range;
+    private final List<NodeId> members = new ArrayList<>();
+    private int member;
+    private @Nullable FeedPosition position;
+    private @Nullable IndexMessage unanswered;
+    private @Nullable FeedPosition wanted;
+    private long sendAtNanos;
+
+    /** What came of an answer. */
+    enum Answer {
+        /** It is not about what is under way. */
+        STRANGE,
+        /** The target is where it was to be. */
+        REACHED,
+        /** The target is elsewhere: what was to be sent must be made anew. */
+        ELSEWHERE
+    }
+
+    FeedTarget(FeedHost host, PartitionDescriptor partition) {
+        this.host = host;
+        this.group = new GroupId(partition.groupId());
+        this.range = partition.range();
+        movedTo(partition);
+    }
+
+    /** The partition has these members now. */
+    void movedTo(PartitionDescriptor partition) {
+        List<NodeId> present = new ArrayList<>();
+        for (Member each : Members.of(partition)) {
+            if (each.role() == Member.Role.STORAGE) {
+                present.add(each.node());
+            }
+        }
+        if (!members.equals(present)) {
+            members.clear();
+            members.addAll(present);
+            member = 0;
+        }
+    }
+
+    KeyRange range() {
+        return range;
+    }
+
+    /** Null where it is not known yet. */
+    @Nullable FeedPosition position() {
+        return position;
+    }
+
+    boolean busy() {
+        return unanswered != null;
+    }
+
+    void ask() {
+        begin(FeedPosition.START, null, Bytes.EMPTY);
+    }
+
+    /** Sends what leads from the known position to another one. */
+    void send(FeedPosition to, List<Change> changes) {
+        FeedPosition from = position;
+        if (from == null) {
+            throw new IllegalStateException("nobody knows where the index is");
+        }
+        // A position that a split has left behind has the range from before it.
+        FeedPosition own = to.withUnswept(to.unswept().flatMap(range::intersect));
+        Command command = new Command.IndexChanges(host.partition().group(), own, changes);
+        begin(from, own, Bytes.wrap(CommandCodec.encode(command)));
+    }
+
+    /** Asks for the first entries of a part of its range. */
+    void list(KeyRange part, List<String> keyNames) {
+        wanted = null;
+        unanswered =
+                new ListEntries(host.newCallId(), group, host.partition().group(), part, keyNames);
+        transmit(unanswered);
+    }
+
+    /** Asks for the entries of some keys of its range. */
+    void find(List<PlacementKey> keys) {
+        wanted = null;
+        unanswered =
+                new IndexMessage.FindEntries(
+                        host.newCallId(), group, host.partition().group(), keys);
+        transmit(unanswered);
+    }
+
+    /** Whether this is the answer to {@link #list} or {@link #find}. */
+    boolean listed(EntriesListed answer) {
+        boolean isAwaited = unanswered != null && answer.callId() == unanswered.callId();
+        if (isAwaited) {
+            forget();
+        }
+        return isAwaited;
+    }
+
+    private void begin(FeedPosition from, @Nullable FeedPosition to, Bytes command) {
+        wanted = to;
+        unanswered =
+                new TakeChanges(host.newCallId(), group, host.partition().group(), from, command);
+        transmit(unanswered);
+    }
+
+    private void transmit(IndexMessage message) {
+        sendAtNanos = host.nowNanos() + RESEND_NANOS;
+        host.send(members.get(member), message);
+    }
+
+    /** Repeats what was not answered. */
+    void tick() {
+        IndexMessage message = unanswered;
+        if (message != null && host.nowNanos() - sendAtNanos >= 0) {
+            member = (member + 1) % members.size();
+            transmit(message);
+        }
+    }
+
+    /** What is under way is of no interest any more; it may be taken all the same. */
+    void forget() {
+        unanswered = null;
+        wanted = null;
+    }
+
+    Answer taken(ChangesTaken answer) {
+        IndexMessage message = unanswered;
+        if (message == null || answer.callId() != message.callId()) {
+            return Answer.STRANGE;
+        }
+        boolean reached = wanted == null || answer.position().equals(wanted);
+        position = answer.position();
+        forget();
+        return reached ? Answer.REACHED : Answer.ELSEWHERE;
+    }
+
+    void notTaken(ChangesNotTaken answer) {
+        IndexMessage message = unanswered;
+        if (message == null || answer.callId() != message.callId()) {
+            return;
+        }
+        answer.leader().filter(node -> !members.contains(node)).ifPresent(members::add);
+        int leader = answer.leader().map(members::indexOf).orElse(-1);
+        if (leader >= 0 && leader != member) {
+            member = leader;
+            transmit(message);
+        } else {
+            // The next tick goes on to the next member; where one leads and is only busy, its
+            // neighbours say so.
+            sendAtNanos = host.nowNanos() + RETRY_NANOS;
+        }
+    }
+}

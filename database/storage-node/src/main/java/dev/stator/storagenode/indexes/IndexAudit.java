@@ -1,0 +1,268 @@
+package dev.stator.storagenode.indexes;
+
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.IndexEntries;
+import dev.stator.model.table.KeySchema;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
+import dev.stator.protocol.messages.IndexMessage.EntriesListed;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.store.StoreBatch;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Compares one page of a partition with a global index, as a backfill or a {@link Sweep} that
+ * writes nothing. A page of items shows missing and stale entries, and a page of entries shows
+ * those that are left over.
+ *
+ * <p><b>Why a difference is no lag.</b> The audit begins at a committed LSN, and notes the items
+ * that later entries write. It reads nothing before the store and the index both have that LSN. At
+ * the end this replica still serves, so the index has taken no change that the audit has not noted.
+ * An item that was not written is therefore the same in all that was read, and its entry must
+ * follow from it.
+ */
+public final class IndexAudit {
+    /** An audit gives up once this many keys were written meanwhile. */
+    static final int WRITTEN_MAX = 65_536;
+
+    /** What a page is read from. */
+    public enum Side {
+        ITEMS,
+        ENTRIES
+    }
+
+    /**
+     * What an audit has found.
+     *
+     * @param next the key at which the next page begins; empty after the last page of the range
+     * @param wrong the keys of the entries that are missing, stale or left over
+     * @param isDoubtful whether further entries differed whose items were written meanwhile
+     */
+    public record Result(
+            Optional<PlacementKey> next, List<PlacementKey> wrong, boolean isDoubtful) {}
+
+    private enum State {
+        WAITING,
+        READING,
+        ASKING,
+        DONE,
+        FAILED
+    }
+
+    /** The entry that an item should have. */
+    private record Expected(PlacementKey item, Item projected) {}
+
+    private final FeedHost host;
+    private final IndexFeed feed;
+    private final KeySchema tableKey;
+    private final IndexEntries entries;
+    private final Side side;
+    private final KeyRange range;
+    private final ReplicaDescriptor partition;
+    private final long beganLsn;
+    private final long recordedBytes;
+    private final NavigableMap<PlacementKey, FeedTarget> targets = new TreeMap<>();
+
+    /** The store keys that were written since the audit began. Never iterated. */
+    private final Set<Bytes> written = new HashSet<>();
+
+    /** The entries that were asked for and not found yet as they should be. */
+    private final NavigableMap<PlacementKey, Expected> expected = new TreeMap<>();
+
+    /** The item of each entry that differs. */
+    private final NavigableMap<PlacementKey, PlacementKey> suspects = new TreeMap<>();
+
+    private Optional<PlacementKey> next = Optional.empty();
+    private State state = State.WAITING;
+
+    /**
+     * @param range of the side's keys; the page is its start
+     */
+    IndexAudit(
+            FeedHost host, IndexFeed feed, SecondaryIndex.Global index, Side side, KeyRange range) {
+        this.host = host;
+        this.feed = feed;
+        this.tableKey = host.catalog().orElseThrow().schema().key();
+        this.entries = new IndexEntries(tableKey, index);
+        this.side = side;
+        this.range = range;
+        this.partition = host.partition();
+        this.beganLsn = host.committedLsn();
+        this.recordedBytes = host.records().recordedBytes();
+        index.placement()
+                .partitions()
+                .forEach(each -> targets.put(each.range().from(), new FeedTarget(host, each)));
+    }
+
+    /** Notes the batch of an entry that the replica has taken. */
+    public void onTaken(StoreBatch batch) {
+        if (written.size() > WRITTEN_MAX) {
+            close();
+        } else {
+            batch.writes().forEach(write -> written.add(Bytes.wrap(write.key())));
+        }
+    }
+
+    /** Ends the audit without a result. */
+    public void close() {
+        state = State.FAILED;
+    }
+
+    /** Does what can be done, and returns whether the audit is over. */
+    public boolean advance() {
+        if (feed.isClosed() || !host.partition().equals(partition)) {
+            close();
+        }
+        if (state == State.WAITING
+                && host.appliedLsn() >= beganLsn
+                && feed.hasTaken(recordedBytes)) {
+            begin();
+        }
+        if (state == State.ASKING) {
+            targets.values().forEach(FeedTarget::tick);
+        }
+        return state == State.DONE || state == State.FAILED;
+    }
+
+    /** Returns empty if the audit has failed. It must be over. */
+    public Optional<Result> result() {
+        if (state != State.DONE || !host.serves() || feed.repairs()) {
+            return Optional.empty();
+        }
+        List<PlacementKey> wrong =
+                suspects.entrySet().stream()
+                        .filter(suspect ->
+                                !written.contains(
+                                        Bytes.wrap(
+                                                StoreKey.of(
+                                                        partition.tableId(), suspect.getValue()))))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        return Optional.of(new Result(next, wrong, wrong.size() < suspects.size()));
+    }
+
+    private FeedTarget targetOf(PlacementKey key) {
+        return Objects.requireNonNull(targets.floorEntry(key)).getValue();
+    }
+
+    private void begin() {
+        if (side == Side.ITEMS) {
+            state = State.READING;
+            ItemPage.read(host, range, this::findEntries);
+        } else {
+            state = State.ASKING;
+            FeedTarget target = targetOf(range.from());
+            target.list(range.intersect(target.range()).orElseThrow(), entries.keyNames());
+        }
+    }
+
+    void answered(IndexMessage answer) {
+        for (FeedTarget target : targets.values()) {
+            if (state == State.ASKING && answer instanceof ChangesNotTaken notTaken) {
+                target.notTaken(notTaken);
+            } else if (state == State.ASKING
+                    && answer instanceof EntriesListed page
+                    && target.listed(page)) {
+                if (side == Side.ITEMS) {
+                    compare(page);
+                } else {
+                    sweep(target, page);
+                }
+            }
+        }
+    }
+
+    // ---- A page of items
+
+    private void findEntries(ItemPage page) {
+        if (state != State.READING) {
+            return;
+        }
+        next = page.full() ? Optional.of(page.found().getLast().key().next()) : Optional.empty();
+        for (ItemPage.Found found : page.found()) {
+            entries.of(found.item().item())
+                    .ifPresent(entry ->
+                            expected.put(
+                                    entry.key(), new Expected(found.key(), entry.projected())));
+        }
+        Map<FeedTarget, List<PlacementKey>> keys = new LinkedHashMap<>();
+        expected.keySet()
+                .forEach(key ->
+                        keys.computeIfAbsent(targetOf(key), _ -> new ArrayList<>()).add(key));
+        keys.forEach(FeedTarget::find);
+        state = keys.isEmpty() ? State.DONE : State.ASKING;
+    }
+
+    private void compare(EntriesListed page) {
+        for (Item entry : page.keys()) {
+            entries.placementOf(entry)
+                    .ifPresent(key ->
+                            expected.computeIfPresent(
+                                    key,
+                                    (_, wanted) ->
+                                            wanted.projected().equals(entry) ? null : wanted));
+        }
+        if (page.more()) {
+            close();
+        } else if (targets.values().stream().noneMatch(FeedTarget::busy)) {
+            expected.forEach((key, wanted) -> suspects.put(key, wanted.item()));
+            state = State.DONE;
+        }
+    }
+
+    // ---- A page of entries
+
+    private void sweep(FeedTarget target, EntriesListed page) {
+        Map<PlacementKey, PlacementKey> items = new TreeMap<>();
+        for (Item entry : page.keys()) {
+            Optional<PlacementKey> key = entries.placementOf(entry).filter(range::contains);
+            if (key.isEmpty() || !hasTableKey(entry)) {
+                close(); // Its attributes do not say where it lies, so no cursor can pass it.
+                return;
+            }
+            items.put(key.get(), tableKey.placementKey(entry));
+        }
+        Sweep sweep = new Sweep(host, tableKey, entries);
+        next =
+                sweep.rest(range, page)
+                        .map(KeyRange::from)
+                        .or(() -> Optional.ofNullable(target.range().to()).filter(range::contains));
+        state = State.READING;
+        sweep.check(
+                page.keys().iterator(),
+                leftOver -> {
+                    if (state == State.READING) {
+                        leftOver.forEach(entry ->
+                                suspects.put(
+                                        entry.key(),
+                                        Objects.requireNonNull(items.get(entry.key()))));
+                        state = State.DONE;
+                    }
+                });
+    }
+
+    private boolean hasTableKey(Item entry) {
+        return Stream.concat(
+                        Stream.of(tableKey.partitionKey()), Stream.ofNullable(tableKey.sortKey()))
+                .allMatch(attribute -> {
+                    AttributeValue value = entry.get(attribute.name());
+                    return value != null && attribute.type().matches(value);
+                });
+    }
+}

@@ -1,0 +1,124 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.Bytes;
+import dev.stator.protocol.store.StoreValue;
+import dev.stator.protocol.store.StoreWrite;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The single items of a replica as its log has left them: all that is committed, whether or not the
+ * store has it yet, and nothing else. What the shard's {@link ItemCache} does not know is read from
+ * the store.
+ *
+ * <p>A value from the store is remembered only where no entry was committed while it was read:
+ * otherwise it may be older than one that has come and gone meanwhile.
+ */
+final class CommittedItems implements ItemCache.Owner {
+    private final ItemCache cache;
+    private final PartitionHost host;
+    private long committedLsn;
+    private long appliedLsn;
+    private boolean closed;
+
+    /** While positive, the store may show wrong rows until it has applied this LSN. */
+    private long healedAtLsn;
+
+    /** Rises when the store has healed rows. A read that began before is not remembered. */
+    private int healings;
+
+    CommittedItems(ItemCache cache, PartitionHost host, long appliedLsn) {
+        this.cache = cache;
+        this.host = host;
+        this.committedLsn = appliedLsn;
+        this.appliedLsn = appliedLsn;
+    }
+
+    /**
+     * Reads one item, as it is at the call or later; null where there is none. The completion comes
+     * from within the call where the item is in memory.
+     */
+    void read(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
+        ItemCache.Image known = remembered(key);
+        if (known == null) {
+            readStore(key, then, damaged);
+        } else {
+            then.accept(known.value());
+        }
+    }
+
+    /** Returns an item until the next call, or null if the store has its last write. */
+    ItemCache.@Nullable Image remembered(byte[] key) {
+        return cache.find(this, Bytes.wrap(key));
+    }
+
+    /** Reads an item that is not {@linkplain #remembered remembered}. */
+    void readStore(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
+        long lsn = committedLsn;
+        int healingsBefore = healings;
+        host.read(
+                key,
+                bytes -> {
+                    StoreValue value = bytes == null ? null : StoreValue.of(bytes);
+                    if (lsn == committedLsn
+                            && !closed
+                            && healedAtLsn == 0
+                            && healings == healingsBefore) {
+                        cache.loaded(this, lsn, Bytes.wrap(key), value);
+                    }
+                    then.accept(value);
+                },
+                damaged);
+    }
+
+    void committed(long lsn, List<StoreWrite> writes) {
+        committedLsn = lsn;
+        for (int i = 0; i < writes.size(); i++) {
+            cache.committed(this, lsn, writes.get(i));
+        }
+    }
+
+    void applied(long lsn) {
+        appliedLsn = lsn;
+        if (healedAtLsn > 0 && lsn >= healedAtLsn) {
+            healedAtLsn = 0;
+            healings++;
+            cache.forgetStored(this);
+        }
+        cache.trim();
+    }
+
+    /**
+     * Notes that the store was given a batch that replaces wrong rows. That batch has no LSN of its
+     * own, so the cache is cleared when the store reports the next entry. A new leader serves only
+     * after that. Dropped tombstones leave the cache in the same way.
+     */
+    void distrust() {
+        healedAtLsn = committedLsn + 1;
+    }
+
+    @Override
+    public long appliedLsn() {
+        return appliedLsn;
+    }
+
+    long committedLsn() {
+        return committedLsn;
+    }
+
+    /** Returns the LSN with which the store has all that is committed or repaired so far. */
+    long trustedLsn() {
+        return Math.max(committedLsn, healedAtLsn);
+    }
+
+    boolean allApplied() {
+        return appliedLsn == committedLsn;
+    }
+
+    /** From now on the store may hold anything, and this replica reads it no more. */
+    void close() {
+        closed = true;
+        cache.forget(this);
+    }
+}

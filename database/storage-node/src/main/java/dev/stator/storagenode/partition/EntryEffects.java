@@ -1,0 +1,460 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableSettings;
+import dev.stator.protocol.format.ChangeRecord;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.Command.Change;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.EncodedCommand;
+import dev.stator.protocol.format.PartitionState;
+import dev.stator.protocol.format.PartitionState.Records;
+import dev.stator.protocol.format.SealedRow;
+import dev.stator.protocol.format.SplitHistory;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.Tombstone;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.scrub.ScrubState;
+import dev.stator.protocol.store.RangeDelete;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreWrite;
+import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.LogEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an entry of the log does to the store and to the state of its partition. It follows from the
+ * entry and the state alone, so that it is the same at every replica.
+ *
+ * @param items changes of what is read one by one: items, sizes of item collections, and tombstones
+ * @param rows changes of all else: entries of local indexes, and what the group keeps for itself
+ * @param maxPutMicros the latest timestamp of an item that the entry writes; zero for none
+ * @param maxDeleteMicros the latest timestamp of a delete in the entry; zero where there is none
+ * @param tracked what else follows from a change of an item; null where nothing does
+ * @param ofState the command, where it makes or declines a split, logs the scrub, bounds the
+ *     timestamps or drops the tombstones; else null
+ */
+record EntryEffects(
+        List<StoreWrite> items,
+        List<StoreWrite> rows,
+        List<RangeDelete> rangeDeletes,
+        long maxPutMicros,
+        long maxDeleteMicros,
+        Records records,
+        Command.@Nullable TrackedChange tracked,
+        @Nullable Command ofState) {
+
+    private static final byte[] NOTHING_MORE = {};
+
+    /** Between two trims there are as many entries as a second brings, or less. */
+    private static final long ROWS_TRIMMED_MAX = 32_768;
+
+    /** The bound in the state rises in steps of about a second, so that most entries leave it. */
+    private static final long BOUND_STEP_MICROS = 1 << 20;
+
+    private EntryEffects(
+            List<StoreWrite> items,
+            List<StoreWrite> rows,
+            List<RangeDelete> rangeDeletes,
+            List<Change> changes,
+            Records records) {
+        this(
+                items,
+                rows,
+                rangeDeletes,
+                maxPutOf(changes),
+                maxDeleteOf(changes),
+                records,
+                null,
+                null);
+    }
+
+    /**
+     * @throws MalformedEncodingException if this replica does not know the command
+     */
+    static EntryEffects of(
+            LogEntry entry, ReplicaDescriptor partition, LocalIndexes local, Records before) {
+        if (entry.kind() != LogEntry.Kind.COMMAND) {
+            return withoutWrites(before);
+        }
+        EncodedCommand command = EncodedCommand.of(entry.payload());
+        return of(new Entry(entry.lsn(), command), partition, local, before);
+    }
+
+    /** Most entries change nothing of it, and cost no new object. */
+    PartitionState stateAfter(PartitionState before, LogEntry entry) {
+        long maxDelete = Math.max(before.maxDeleteMicros(), maxDeleteMicros);
+        long bound = boundAfter(before.timestampBoundMicros());
+        boolean changesMembers = entry.kind() == LogEntry.Kind.CONFIGURATION;
+        if (bound == before.timestampBoundMicros()
+                && maxDelete == before.maxDeleteMicros()
+                && entry.ballot().equals(before.appliedBallot())
+                && records.equals(before.records())
+                && !changesMembers
+                && ofState == null) {
+            return before;
+        }
+        return new PartitionState(
+                entry.ballot(),
+                maxDelete,
+                records,
+                changesMembers ? Optional.of(Configuration.of(entry)) : before.configuration(),
+                splitsAfter(before.splits(), entry.lsn()),
+                ofState instanceof Command.Scrubbed(ScrubState scrub) ? scrub : before.scrub(),
+                bound);
+    }
+
+    private long boundAfter(long before) {
+        if (before == PartitionState.UNBOUNDED
+                && ofState instanceof Command.TimestampsBounded(long micros)) {
+            return micros;
+        }
+        return maxPutMicros <= before ? before : maxPutMicros | (BOUND_STEP_MICROS - 1);
+    }
+
+    private SplitHistory splitsAfter(SplitHistory before, long lsn) {
+        return switch (ofState) {
+            case Command.SplitOff made ->
+                    SplitHistory.after(new SplitHistory.Split(lsn, made.child(), made.range()));
+            case Command.SplitDeclined(GroupId child) -> before.declined(child);
+            case null, default -> before;
+        };
+    }
+
+    /**
+     * @param state of the partition after the entry
+     */
+    StoreBatch toBatch(ReplicaDescriptor partition, LogEntry entry, byte[] state) {
+        StoreBatch batch =
+                new StoreBatch(
+                        partition.group().value(),
+                        entry.lsn(),
+                        state,
+                        writes(),
+                        rangeDeletes,
+                        Optional.empty(),
+                        Optional.empty(),
+                        entry.sizeBytes());
+        if (ofState instanceof Command.SplitOff made) {
+            return batch.splitting(
+                    SplitRows.firstBatch(made, entry.lsn(), PartitionState.decode(state)));
+        }
+        return isForStream() ? batch.logging(entry) : batch;
+    }
+
+    /** A command, and the entry that holds it. */
+    private record Entry(long lsn, EncodedCommand command) {}
+
+    private static EntryEffects of(
+            Entry entry, ReplicaDescriptor partition, LocalIndexes local, Records before) {
+        GroupId group = partition.group();
+        EncodedCommand encoded = entry.command();
+        return switch (CommandCodec.decode(encoded)) {
+            case Command.Changes(List<Change> changes) -> {
+                List<StoreWrite> items = writes(partition, changes);
+                yield new EntryEffects(items, List.of(), List.of(), changes, before);
+            }
+            case Command.RecordedChanges(List<Change> changes, var _) -> {
+                Records after = before.plus(entry.lsn(), encoded.sizeBytes());
+                List<StoreWrite> row = recordRow(group, entry, after);
+                List<StoreWrite> items = writes(partition, changes);
+                yield new EntryEffects(items, row, List.of(), changes, after);
+            }
+            case Command.CollectionChanges command ->
+                    ofCollection(entry, command, partition, local, before);
+            case Command.TrackedChange tracked -> {
+                EntryEffects change =
+                        of(new Entry(entry.lsn(), tracked.change()), partition, local, before);
+                yield change.with(partition, tracked);
+            }
+            case Command.Prepared prepared -> {
+                StoreWrite row =
+                        new StoreWrite.Put(
+                                StoreKey.prepared(group, prepared.key()), SealedRow.of(encoded));
+                yield ofRow(List.of(), row, before);
+            }
+            case Command.TransactionFinished finished -> {
+                StoreWrite row = new StoreWrite.Delete(StoreKey.prepared(group, finished.key()));
+                EntryEffects change =
+                        finished.change().isEmpty()
+                                ? withoutWrites(before)
+                                : of(
+                                        new Entry(entry.lsn(), finished.change().get()),
+                                        partition,
+                                        local,
+                                        before);
+                yield change.and(row, finished.unchangedAtMicros());
+            }
+            case Command.TableDefined defined -> defined(partition, defined, encoded, before);
+            case Command.TombstonePurged purged -> purged(partition, purged, before);
+            case Command.ExpiriesChanged changed ->
+                    new EntryEffects(List.of(), rows(group, changed), List.of(), List.of(), before);
+            case Command.RecordsTrimmed(long upToLsn, long upToBytes) ->
+                    trimmed(group, before, before.trimmed(upToLsn, upToBytes));
+            case Command.RecordsInLog _ -> withoutWrites(before.inLogAbove(entry.lsn()));
+            case Command.SplitOff made ->
+                    changingState(made, SplitRows.ofParent(made, partition), before);
+            case Command.SplitDeclined declined -> changingState(declined, List.of(), before);
+            case Command.Scrubbed scrubbed -> changingState(scrubbed, List.of(), before);
+            case Command.TimestampsBounded bounded -> changingState(bounded, List.of(), before);
+            case Command.IndexChanges(var source, var position, var changes) -> {
+                StoreWrite row =
+                        new StoreWrite.Put(
+                                StoreKey.position(group, source), SealedRow.of(position));
+                yield ofRow(writes(partition, changes), row, before);
+            }
+        };
+    }
+
+    private static EntryEffects withoutWrites(Records after) {
+        return new EntryEffects(List.of(), List.of(), List.of(), List.of(), after);
+    }
+
+    private static EntryEffects changingState(
+            Command command, List<StoreWrite> rows, Records before) {
+        return new EntryEffects(List.of(), rows, List.of(), 0, 0, before, null, command);
+    }
+
+    private static EntryEffects ofCollection(
+            Entry entry,
+            Command.CollectionChanges command,
+            ReplicaDescriptor partition,
+            LocalIndexes local,
+            Records before) {
+        List<Change> changes = command.changes().changes();
+        Records after =
+                command.recorded() ? before.plus(entry.lsn(), entry.command().sizeBytes()) : before;
+        List<StoreWrite> items = new ArrayList<>(writes(partition, changes));
+        items.addAll(local.sizes(command));
+        List<StoreWrite> rows = new ArrayList<>(local.entries(command));
+        if (command.recorded()) {
+            rows.addAll(recordRow(partition.group(), entry, after));
+        }
+        return new EntryEffects(items, rows, List.of(), changes, after);
+    }
+
+    /** Where items expire no more, it is forgotten when they would. */
+    private static EntryEffects defined(
+            ReplicaDescriptor partition,
+            Command.TableDefined defined,
+            EncodedCommand encoded,
+            Records before) {
+        GroupId group = partition.group();
+        TableCatalog catalog = defined.catalog();
+        StoreWrite row = new StoreWrite.Put(StoreKey.catalog(group), SealedRow.of(encoded));
+        TableSettings.TimeToLive timeToLive = catalog.definition().timeToLive();
+        boolean expiresNoMore = timeToLive != null && !timeToLive.enabled();
+        List<RangeDelete> forgotten = new ArrayList<>();
+        if (defined.dropsTombstones()) {
+            Invariants.check(
+                    catalog.definition().global() == null, "a global table keeps its tombstones");
+            forgotten.add(
+                    new RangeDelete(
+                            StoreKey.itemsOf(
+                                    StoreKey.tombstones(partition.tableId()), partition.range())));
+        }
+        if (expiresNoMore) {
+            forgotten.add(new RangeDelete(StoreKey.allExpiries(group)));
+        }
+        return new EntryEffects(
+                List.of(),
+                List.of(row),
+                forgotten,
+                0,
+                0,
+                before.withOwnRows(),
+                null,
+                defined.dropsTombstones() ? defined : null);
+    }
+
+    private static EntryEffects purged(
+            ReplicaDescriptor partition, Command.TombstonePurged purged, Records before) {
+        StoreWrite gone = new StoreWrite.Delete(tombstoneKey(partition, purged.key()));
+        return new EntryEffects(
+                List.of(gone), List.of(), List.of(), 0, purged.micros(), before, null, null);
+    }
+
+    private static byte[] tombstoneKey(ReplicaDescriptor partition, PlacementKey key) {
+        Invariants.check(
+                partition.range().contains(key),
+                "a tombstone of another partition",
+                key,
+                partition.range());
+        return StoreKey.of(StoreKey.tombstones(partition.tableId()), key);
+    }
+
+    /**
+     * Row by row, also where an entry has none: a store that has many ranges deleted reads slowly
+     * after each write.
+     */
+    private static EntryEffects trimmed(GroupId group, Records before, Records after) {
+        long first = before.trimmedLsn() + 1;
+        long last = Math.min(after.trimmedLsn(), after.rowsToLsn());
+        if (last - first >= ROWS_TRIMMED_MAX) {
+            RangeDelete gone = new RangeDelete(StoreKey.changes(group, first - 1, last));
+            return new EntryEffects(List.of(), List.of(), List.of(gone), List.of(), after);
+        }
+        List<StoreWrite> rows = new ArrayList<>();
+        for (long lsn = first; lsn <= last; lsn++) {
+            rows.add(new StoreWrite.Delete(StoreKey.change(group, lsn)));
+        }
+        return new EntryEffects(List.of(), rows, List.of(), List.of(), after);
+    }
+
+    private EntryEffects and(StoreWrite row, long deletedMicros) {
+        List<StoreWrite> all = new ArrayList<>(rows);
+        all.add(row);
+        return new EntryEffects(
+                items,
+                all,
+                rangeDeletes,
+                maxPutMicros,
+                Math.max(maxDeleteMicros, deletedMicros),
+                records,
+                tracked,
+                ofState);
+    }
+
+    /** The same with what follows for the stream, for expiry, and for other regions. */
+    private EntryEffects with(ReplicaDescriptor partition, Command.TrackedChange change) {
+        GroupId group = partition.group();
+        List<StoreWrite> all = new ArrayList<>(rows);
+        Command.ExpiryMove expiry = change.expiry();
+        if (!expiry.equals(Command.ExpiryMove.NONE)) {
+            PlacementKey key = StoreKey.placementKey(items.getFirst().key());
+            if (expiry.fromSeconds() != 0) {
+                all.add(new StoreWrite.Delete(StoreKey.expiry(group, expiry.fromSeconds(), key)));
+            }
+            if (expiry.toSeconds() != 0) {
+                all.add(putExpiry(group, expiry.toSeconds(), key));
+            }
+        }
+        List<StoreWrite> single = items;
+        Tombstone left = change.stamp().isPresent() ? change.stamp().get().tombstone() : null;
+        if (left != null) {
+            PlacementKey key = StoreKey.placementKey(items.getFirst().key());
+            single = new ArrayList<>(items);
+            single.add(new StoreWrite.Put(tombstoneKey(partition, key), left.toRow()));
+        }
+        return new EntryEffects(
+                single, all, rangeDeletes, maxPutMicros, maxDeleteMicros, records, change, ofState);
+    }
+
+    private static List<StoreWrite> rows(GroupId group, Command.ExpiriesChanged changed) {
+        List<StoreWrite> rows = new ArrayList<>();
+        for (Command.Expiry expiry : changed.removed()) {
+            rows.add(new StoreWrite.Delete(StoreKey.expiry(group, expiry.seconds(), expiry.key())));
+        }
+        for (Command.Expiry expiry : changed.added()) {
+            rows.add(putExpiry(group, expiry.seconds(), expiry.key()));
+        }
+        changed.search()
+                .ifPresent(search ->
+                        rows.add(
+                                new StoreWrite.Put(
+                                        StoreKey.expirySearch(group), SealedRow.of(search))));
+        return rows;
+    }
+
+    private static StoreWrite putExpiry(GroupId group, long seconds, PlacementKey key) {
+        return new StoreWrite.Put(StoreKey.expiry(group, seconds, key), SealedRow.of(NOTHING_MORE));
+    }
+
+    private static List<StoreWrite> recordRow(GroupId group, Entry entry, Records after) {
+        if (after.areInLog()) {
+            return List.of();
+        }
+        byte[] row = ChangeRecord.row(after.recordedBytes(), entry.command());
+        return List.of(new StoreWrite.Put(StoreKey.change(group, entry.lsn()), row));
+    }
+
+    private static EntryEffects ofRow(List<StoreWrite> items, StoreWrite row, Records before) {
+        return new EntryEffects(items, List.of(row), List.of(), List.of(), before.withOwnRows());
+    }
+
+    /** Returns whether the entry makes or declines a split. */
+    boolean decidesSplit() {
+        return ofState instanceof Command.SplitOff || ofState instanceof Command.SplitDeclined;
+    }
+
+    boolean dropsTombstones() {
+        return ofState instanceof Command.TableDefined;
+    }
+
+    boolean isOfScrub() {
+        return ofState instanceof Command.Scrubbed;
+    }
+
+    /** Whether a stream of the table tells of the entry. */
+    boolean isForStream() {
+        return tracked != null && tracked.isKept();
+    }
+
+    /** When the item expires from now on, in seconds since 1970; zero where that is as it was. */
+    long newExpirySeconds() {
+        return tracked == null ? 0 : tracked.expiry().toSeconds();
+    }
+
+    /** All that is written. */
+    List<StoreWrite> writes() {
+        if (rows.isEmpty()) {
+            return items;
+        }
+        List<StoreWrite> all = new ArrayList<>(items);
+        all.addAll(rows);
+        return all;
+    }
+
+    private static long maxPutOf(List<Change> changes) {
+        long max = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            if (changes.get(i) instanceof Change.Put put) {
+                max = Math.max(max, put.item().timestampMicros());
+            }
+        }
+        return max;
+    }
+
+    private static long maxDeleteOf(List<Change> changes) {
+        long max = 0;
+        for (Change change : changes) {
+            if (change instanceof Change.Delete delete) {
+                max = Math.max(max, delete.timestampMicros());
+            }
+        }
+        return max;
+    }
+
+    private static List<StoreWrite> writes(ReplicaDescriptor partition, List<Change> changes) {
+        if (changes.size() == 1) {
+            return List.of(write(partition, changes.getFirst()));
+        }
+        List<StoreWrite> writes = new ArrayList<>(changes.size());
+        for (Change change : changes) {
+            writes.add(write(partition, change));
+        }
+        return writes;
+    }
+
+    private static StoreWrite write(ReplicaDescriptor partition, Change change) {
+        Invariants.check(
+                partition.range().contains(change.key()),
+                "a change of another partition",
+                change.key(),
+                partition.range());
+        byte[] key = StoreKey.of(partition.tableId(), change.key());
+        return switch (change) {
+            case Change.Put(PlacementKey ignored, StoredItem item) ->
+                    new StoreWrite.Put(key, item.value());
+            case Change.Delete ignored -> new StoreWrite.Delete(key);
+        };
+    }
+}

@@ -1,0 +1,48 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.protocol.format.Command.ExpiryMove;
+import java.math.BigDecimal;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When items expire (developer guide, time to live): once the time in an attribute has passed, in
+ * seconds since 1970, unless that was more than five years ago. Any other value means never.
+ *
+ * @param attributeName on the top level of an item
+ */
+record ExpiryRule(String attributeName) {
+    private static final long YEARS_IN_DAYS = 5 * 365;
+    private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(YEARS_IN_DAYS);
+
+    /** Far above every time that can pass. */
+    private static final BigDecimal MAX_SECONDS = BigDecimal.valueOf(Long.MAX_VALUE >> 1);
+
+    /** The whole second after which an item expires; zero for never. */
+    long secondsOf(@Nullable Item item) {
+        if (item == null || !(item.get(attributeName) instanceof AttributeValue.N(var number))) {
+            return 0;
+        }
+        BigDecimal seconds = number.value();
+        boolean isTime = seconds.signum() > 0 && seconds.compareTo(MAX_SECONDS) < 0;
+        return isTime ? Math.max(seconds.longValue(), 1) : 0;
+    }
+
+    ExpiryMove move(@Nullable Item before, @Nullable Item after) {
+        long from = secondsOf(before);
+        long to = secondsOf(after);
+        return from == to ? ExpiryMove.NONE : new ExpiryMove(from, to);
+    }
+
+    boolean isExpired(Item item, long nowSeconds) {
+        long seconds = secondsOf(item);
+        return seconds >= eldestSeconds(nowSeconds) && seconds < nowSeconds;
+    }
+
+    /** What expired before this time stays. */
+    static long eldestSeconds(long nowSeconds) {
+        return Math.max(1, nowSeconds - MAX_AGE_SECONDS);
+    }
+}

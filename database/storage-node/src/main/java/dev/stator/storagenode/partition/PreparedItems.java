@@ -1,0 +1,168 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.items.PartitionRequest.Prepare;
+import dev.stator.protocol.items.PartitionResponse.Conflict;
+import dev.stator.protocol.items.TransactionMark;
+import dev.stator.replication.Invariants;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The items that transactions have prepared, as the leader of a partition knows them (ATC'23,
+ * section 3.3). Each is a row of the group's own, so that items are what they were until the
+ * transaction is committed; a new leader reads the rows before it evaluates anything.
+ *
+ * <pre>
+ *        prepare proposed             finish proposed               finish committed
+ *  free ──────────────────► PREPARED ─────────────────► FINISHING ───────────────────► free
+ *                                                           │ another prepare is proposed
+ *                                                           └──────────────────────────► PREPARED
+ * </pre>
+ *
+ * <ul>
+ *   <li>PREPARED: writes of others are refused, and reads of transactions.
+ *   <li>FINISHING: writes are evaluated on the image that the pending finish makes; reads of
+ *       transactions are refused, since what they would see is not that image yet.
+ * </ul>
+ */
+final class PreparedItems {
+    private final SequencedMap<PlacementKey, Held> held = new LinkedHashMap<>();
+
+    /** What a transaction has prepared. */
+    static final class Held {
+        private final TransactionMark mark;
+        private final Optional<Command.Change> change;
+        private final long sinceMillis;
+        private long finishLsn;
+
+        private Held(TransactionMark mark, Optional<Command.Change> change, long sinceMillis) {
+            this.mark = mark;
+            this.change = change;
+            this.sinceMillis = sinceMillis;
+        }
+
+        TransactionMark mark() {
+            return mark;
+        }
+
+        Optional<Command.Change> change() {
+            return change;
+        }
+
+        /**
+         * Returns the item after the commit. One that was only checked gets the timestamp as well.
+         */
+        @Nullable StoredItem imageAfter(@Nullable StoredItem before) {
+            if (change.isPresent()) {
+                return change.get() instanceof Command.Change.Put put ? put.item() : null;
+            }
+            return before == null
+                    ? null
+                    : StoredItem.of(before.item(), mark.timestampMicros(), before.sizeBytes());
+        }
+
+        boolean finishing() {
+            return finishLsn != 0;
+        }
+
+        private Conflict conflict(long nowMillis) {
+            // The clock may have been set back since.
+            return new Conflict(mark, Math.abs(nowMillis - sinceMillis) >= Bounds.STALLED_MILLIS);
+        }
+    }
+
+    /** A new leader has read its rows. */
+    void load(List<Command.Prepared> found, long nowMillis) {
+        held.clear();
+        found.forEach(prepared ->
+                held.put(prepared.key(), new Held(prepared.mark(), prepared.change(), nowMillis)));
+    }
+
+    /** What is prepared in a range, where nothing is under way. */
+    List<Command.Prepared> in(KeyRange range) {
+        return held.entrySet().stream()
+                .filter(each -> range.contains(each.getKey()))
+                .map(each ->
+                        new Command.Prepared(
+                                each.getKey(), each.getValue().mark, each.getValue().change))
+                .toList();
+    }
+
+    /** Another partition has these keys from now on. */
+    void splitOff(KeyRange range) {
+        held.keySet().removeIf(range::contains);
+    }
+
+    /** Leadership was lost. */
+    void abandon() {
+        held.clear();
+    }
+
+    /** Returns the lowest timestamp of a transaction, or {@code Long.MAX_VALUE} without one. */
+    long oldestMicros() {
+        long oldest = Long.MAX_VALUE;
+        for (Held each : held.values()) {
+            oldest = Math.min(oldest, each.mark.timestampMicros());
+        }
+        return oldest;
+    }
+
+    /** Returns the highest timestamp of a transaction, or zero without one. */
+    long newestMicros() {
+        return held.values().stream()
+                .mapToLong(each -> each.mark.timestampMicros())
+                .max()
+                .orElse(0);
+    }
+
+    boolean full() {
+        return held.size() >= Bounds.PREPARED_ITEMS_MAX;
+    }
+
+    /** What is said to a write of somebody else; null where nothing stands against it. */
+    @Nullable Conflict conflictOfWrite(PlacementKey key, long nowMillis) {
+        Held present = held.get(key);
+        return present == null || present.finishing() ? null : present.conflict(nowMillis);
+    }
+
+    /** What is said to a read of a transaction; null where nothing stands against it. */
+    @Nullable Conflict conflictOfRead(PlacementKey key, long nowMillis) {
+        Held present = held.get(key);
+        return present == null ? null : present.conflict(nowMillis);
+    }
+
+    /** What is prepared, where a finish of it is not under way yet. */
+    @Nullable Held unfinished(PlacementKey key) {
+        Held present = held.get(key);
+        return present == null || present.finishing() ? null : present;
+    }
+
+    void proposed(Prepare prepare, Optional<Command.Change> change, long nowMillis) {
+        Held before = held.putLast(prepare.key(), new Held(prepare.mark(), change, nowMillis));
+        Invariants.check(
+                before == null || before.finishing(),
+                "two transactions prepare one item",
+                prepare.key(),
+                prepare.mark());
+    }
+
+    void finishProposed(Held finished, long lsn) {
+        Invariants.check(!finished.finishing(), "finished twice", finished.mark(), lsn);
+        finished.finishLsn = lsn;
+    }
+
+    /** An entry that concerns the key is committed. */
+    void committed(PlacementKey key, long lsn) {
+        Held present = held.get(key);
+        if (present != null && present.finishLsn == lsn) {
+            held.remove(key);
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.IndexStatus;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.SplitHistory;
+import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.messages.SplitMessage;
+import dev.stator.protocol.messages.SplitMessage.SplitDecided;
+import dev.stator.protocol.messages.SplitMessage.SplitPartition;
+import dev.stator.protocol.messages.SplitMessage.TableView;
+import dev.stator.replication.Member;
+import dev.stator.storagenode.partition.PartitionHost.Caller;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes or declines a split, where this replica leads.
+ *
+ * <pre>
+ *         nothing stands against it             nothing is under way           the store has it
+ * IDLE ───────────────────────────► DRAINING ────────────────────► PROPOSED ──────────────► IDLE
+ *   │                            (writes wait)                (all requests wait)
+ *   └──► it is declined ◄── after a while ┘
+ * </pre>
+ *
+ * <p>The entry is proposed when every member holds all that is below it and every index has taken
+ * every change record. So no write of the child's keys is committed above it, no record of the
+ * parent reaches an index after one of the child, and no member needs a snapshot to get to it. From
+ * the proposal on nothing is read of the child's keys: the child may have a leader as soon as
+ * another member knows the entry to be committed.
+ */
+public final class SplitProposer {
+    /** In near zones, writes wait at most this long for the work under way to drain. */
+    static final long DRAIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The last writes commit, two messages in turn commit at an index, and all members answer. */
+    private static final int DRAIN_ROUND_TRIPS = 6;
+
+    /** The replica's group and its indexes. */
+    public interface Group {
+        /** Returns the reason not to try a split at the moment, as text for operators. */
+        Optional<String> obstacle();
+
+        /** Returns the reason why the entry cannot be proposed yet, as text for operators. */
+        Optional<String> underWay();
+
+        List<Member> members();
+
+        long nextLsn();
+
+        /** Returns the longest round trip between two zones. */
+        long roundTripNanos();
+    }
+
+    /** The state of the partition from which the entry is built. */
+    record Parts(
+            Serving serving,
+            Writes writes,
+            OwnCommands commands,
+            TableRules rules,
+            IndexTarget target) {}
+
+    private enum Phase {
+        IDLE,
+        DRAINING,
+        PROPOSED
+    }
+
+    private record Waiting(Caller caller, PartitionRequest<?> request) {}
+
+    private final Partition partition;
+    private final PartitionHost host;
+    private final Parts parts;
+    private List<Waiting> waiting = List.of();
+    private Phase phase = Phase.IDLE;
+    private long deadlineNanos;
+
+    /** The LSN of the entry that makes or declines the split, or zero if none is under way. */
+    private long proposedLsn;
+
+    private String obstacle = "";
+
+    SplitProposer(Partition partition, PartitionHost host, Parts parts) {
+        this.partition = partition;
+        this.host = host;
+        this.parts = parts;
+    }
+
+    /** Returns whether a split is proposed, so that the child may have a leader already. */
+    public boolean isProposed() {
+        return phase == Phase.PROPOSED;
+    }
+
+    /** Returns whether the request is held, to be handled or refused when the split is decided. */
+    boolean holdsBack(Caller caller, PartitionRequest<?> request) {
+        if (phase == Phase.IDLE
+                || (phase == Phase.DRAINING && !(request instanceof PartitionRequest.OnItem))) {
+            return false;
+        }
+        if (!host.holdsLease()) {
+            return false; // It is refused, unless it is an eventually consistent read.
+        }
+        if (waiting.size() < Bounds.WAITING_WRITES_MAX) {
+            waiting.add(new Waiting(caller, request));
+        } else {
+            host.answer(caller, Refusals.TOO_MANY_WAITING);
+        }
+        return true;
+    }
+
+    /**
+     * Does what can be done; to be called again and again, and not from within another call.
+     *
+     * @return what the log says, once it does
+     */
+    public Optional<SplitDecided> advance(SplitPartition order, Group group, long nowNanos) {
+        if (!waiting.isEmpty() && !host.holdsLease()) {
+            waiting.forEach(each -> host.answer(each.caller(), Refusals.NO_LEASE));
+            waiting.clear();
+        }
+        if (parts.serving().appliedLsn() < proposedLsn) {
+            if (partition.committedLsn() >= proposedLsn) {
+                host.hastenStore(PartitionHost.Urgency.NOW);
+            }
+            return Optional.empty();
+        }
+        SplitHistory history = partition.splits();
+        if (history.decided().compareTo(order.child()) >= 0) {
+            long lsn =
+                    history.last()
+                            .filter(last -> last.child().equals(order.child()))
+                            .map(SplitHistory.Split::lsn)
+                            .orElse(0L);
+            SplitDecided decided = new SplitDecided(order.group(), order.child(), lsn, obstacle);
+            proposedLsn = 0;
+            obstacle = "";
+            resume();
+            return Optional.of(decided);
+        }
+        if (phase == Phase.IDLE && parts.serving().servesAll() && knows(order)) {
+            obstacle(order)
+                    .or(group::obstacle)
+                    .ifPresentOrElse(found -> decline(order, found), () -> drain(group, nowNanos));
+        }
+        if (phase == Phase.DRAINING) {
+            Optional<String> underWay =
+                    parts.writes().isIdle()
+                            ? group.underWay()
+                            : Optional.of("writes are under way");
+            if (underWay.isEmpty()) {
+                propose(order, group);
+            } else if (nowNanos - deadlineNanos >= 0) {
+                decline(order, underWay.get());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether the partition has the same definition of its table as auto-admin. If not, it
+     * soon will.
+     */
+    private boolean knows(SplitPartition order) {
+        TableRules rules = parts.rules();
+        Optional<TableView> unknown =
+                order.table()
+                        .filter(table ->
+                                table.definition().concernsPartitions()
+                                        || rules.catalog().isPresent())
+                        .filter(table -> !rules.knows(table.version()));
+        unknown.ifPresent(
+                table -> partition.defineTable(table.version(), table.definition(), () -> {}));
+        return unknown.isEmpty() && rules.settled();
+    }
+
+    private Optional<String> obstacle(SplitPartition order) {
+        KeyRange range = partition.descriptor().range();
+        PlacementKey key = order.key();
+        if (!range.contains(key)
+                || key.equals(range.from())
+                || key.bytes().size() > SplitMessage.KEY_BYTES_MAX) {
+            return Optional.of("the key does not divide it");
+        }
+        if (parts.rules().local().exist() && !key.isBetweenCollections()) {
+            return Optional.of("the key may divide an item collection with local indexes");
+        }
+        if (!parts.rules()
+                .openStreamShard()
+                .equals(order.table().flatMap(TableView::streamShard))) {
+            return Optional.of("its stream has changed");
+        }
+        return parts.rules().catalog().stream()
+                .flatMap(catalog -> catalog.kept().stream())
+                .filter(index -> index.state().status() == IndexStatus.CREATING)
+                .findFirst()
+                .map(_ -> "an index is being created");
+    }
+
+    private void drain(Group group, long nowNanos) {
+        phase = Phase.DRAINING;
+        waiting = new ArrayList<>();
+        deadlineNanos = nowNanos + DRAIN_NANOS_MAX + DRAIN_ROUND_TRIPS * group.roundTripNanos();
+        parts.commands().pause(true);
+    }
+
+    private void propose(SplitPartition order, Group group) {
+        TableRules rules = parts.rules();
+        KeyRange range = new KeyRange(order.key(), partition.descriptor().range().to());
+        Optional<TableCatalog> catalog =
+                rules.openStreamShard()
+                        .flatMap(shard -> rules.withStreamShardEnded(shard, group.nextLsn()))
+                        .or(rules::catalog);
+        List<Member> members = new ArrayList<>(group.members());
+        members.sort(Comparator.comparing(member -> !member.node().equals(order.first())));
+        byte[] command =
+                CommandCodec.encode(
+                        new Command.SplitOff(
+                                order.child(),
+                                range,
+                                members,
+                                catalog,
+                                parts.target().positions(),
+                                parts.writes().prepared().in(range)));
+        if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
+            decline(order, "transactions have prepared too much");
+            return;
+        }
+        parts.commands().pause(false);
+        boolean taken =
+                parts.commands()
+                        .propose(
+                                command,
+                                new OwnCommands.Outcome() {
+                                    @Override
+                                    public void applied() {
+                                        rules.applied();
+                                        parts.writes().prepared().splitOff(range);
+                                    }
+                                });
+        if (!taken) {
+            decline(order, "its log takes no entries");
+            return;
+        }
+        parts.commands().pause(true);
+        phase = Phase.PROPOSED;
+        proposedLsn = parts.commands().lastLsn();
+        catalog.ifPresent(rules::proposed);
+    }
+
+    private void decline(SplitPartition order, String reason) {
+        obstacle = reason;
+        parts.commands().pause(false);
+        if (parts.commands()
+                .propose(
+                        CommandCodec.encode(new Command.SplitDeclined(order.child())),
+                        new OwnCommands.Outcome() {})) {
+            proposedLsn = parts.commands().lastLsn();
+        }
+        resume();
+    }
+
+    private void resume() {
+        end().forEach(each -> partition.handle(each.caller(), each.request()));
+    }
+
+    /** Abandons the split, because this replica has lost the leadership. */
+    void abandon() {
+        proposedLsn = 0;
+        obstacle = "";
+        end().forEach(each -> host.answer(each.caller(), Refusals.LEADERSHIP_LOST));
+    }
+
+    private List<Waiting> end() {
+        List<Waiting> released = waiting;
+        waiting = List.of();
+        phase = Phase.IDLE;
+        parts.commands().pause(false);
+        return released;
+    }
+}

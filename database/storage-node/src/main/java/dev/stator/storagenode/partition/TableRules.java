@@ -1,0 +1,327 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.GlobalTable;
+import dev.stator.model.table.IndexEntries;
+import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDefinition;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSettings;
+import dev.stator.protocol.capacity.IndexCosts;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.Command.Change;
+import dev.stator.protocol.format.Command.CollectionEffect;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.items.IndexUnits;
+import dev.stator.protocol.streams.StreamBounds;
+import dev.stator.replication.Invariants;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader of a partition goes by besides the items: the table's indexes, its stream and its
+ * time to live. It lets every change be recorded that concerns a global secondary index or the
+ * stream, and knows when items expire.
+ *
+ * <p>The catalog is in the log like everything else. The leader goes by a new one as soon as it is
+ * proposed: entries above it are evaluated knowing it, entries below are not, and the catalog says
+ * where that line is. So a new index misses nothing and takes nothing twice.
+ */
+final class TableRules {
+    private final LocalIndexes local;
+    private @Nullable TableCatalog catalog;
+
+    /** Whether the catalog is applied. */
+    private boolean settled = true;
+
+    /** Of the local indexes, and of the global ones that are kept. */
+    private IndexCosts costs;
+
+    /** The keys of the table and of its indexes. */
+    private SequencedSet<String> keyNames;
+
+    private Tracking tracking = Tracking.NONE;
+    private List<SecondaryIndex.Global> vectorIndexes = List.of();
+
+    /** Where the last shard of the stream begins; zero where there is no stream. */
+    private long streamShardLsn;
+
+    /** The same in the catalog that was applied last. */
+    private long appliedStreamShardLsn;
+
+    TableRules(LocalIndexes local) {
+        this.local = local;
+        this.keyNames = local.keyNames();
+        this.costs = local.costs();
+    }
+
+    /** The local indexes of the table, which are not in the catalog's care. */
+    LocalIndexes local() {
+        return local;
+    }
+
+    List<SecondaryIndex.Global> vectorIndexes() {
+        return vectorIndexes;
+    }
+
+    /** A new leader has read its rows. */
+    void load(@Nullable TableCatalog found) {
+        use(found);
+        applied();
+    }
+
+    private void use(@Nullable TableCatalog known) {
+        catalog = known;
+        keyNames = new LinkedHashSet<>(local.keyNames());
+        costs = local.costs();
+        tracking = Tracking.of(known);
+        vectorIndexes =
+                known == null
+                        ? List.of()
+                        : known.kept().stream()
+                                .filter(index -> index.vector().isPresent())
+                                .toList();
+        streamShardLsn =
+                Optional.ofNullable(known)
+                        .flatMap(TableCatalog::stream)
+                        .map(StreamBounds::sinceLsn)
+                        .orElse(0L);
+        if (known != null) {
+            costs = costs.and(known.schema().key(), known.kept());
+            for (SecondaryIndex.Global index : known.kept()) {
+                keyNames.addAll(new IndexEntries(known.schema().key(), index).keyNames());
+            }
+        }
+    }
+
+    /** The catalog that is in force, where it is applied. */
+    Optional<TableCatalog> catalog() {
+        return settled ? Optional.ofNullable(catalog) : Optional.empty();
+    }
+
+    boolean settled() {
+        return settled;
+    }
+
+    boolean knows(long version) {
+        return catalog != null && catalog.version() >= version;
+    }
+
+    /**
+     * The catalog that follows.
+     *
+     * @param evaluatedLsn the last entry of the log that was evaluated knowing the present one
+     */
+    TableCatalog next(long version, TableDefinition definition, long evaluatedLsn) {
+        SequencedMap<TableId, Long> since = new LinkedHashMap<>();
+        for (SecondaryIndex.Global index : definition.schema().globalIndexes()) {
+            TableId id = index.placement().id();
+            if (!id.equals(TableId.NONE) && index.state().status() != IndexStatus.DELETING) {
+                Long before = catalog == null ? null : catalog.since().get(id);
+                since.put(id, before == null ? Long.valueOf(evaluatedLsn) : before);
+            }
+        }
+        return new TableCatalog(
+                version, definition, since, boundsOf(definition.stream(), evaluatedLsn));
+    }
+
+    private Optional<StreamBounds> boundsOf(
+            TableSettings.@Nullable Stream stream, long evaluatedLsn) {
+        Optional<StreamBounds> known =
+                Optional.ofNullable(catalog)
+                        .flatMap(TableCatalog::stream)
+                        .filter(bounds -> stream != null && bounds.label().equals(stream.label()));
+        if (stream == null) {
+            return Optional.empty();
+        }
+        if (known.isEmpty()) {
+            long until = stream.enabled() ? StreamBounds.OPEN : evaluatedLsn;
+            return Optional.of(new StreamBounds(stream.label(), evaluatedLsn, until));
+        }
+        boolean ends = known.get().isOpen() && !stream.enabled();
+        return ends
+                ? Optional.of(
+                        new StreamBounds(stream.label(), known.get().sinceLsn(), evaluatedLsn))
+                : known;
+    }
+
+    void proposed(TableCatalog next) {
+        settled = false;
+        use(next);
+    }
+
+    void applied() {
+        settled = true;
+        appliedStreamShardLsn = streamShardLsn;
+    }
+
+    /**
+     * The catalog in which another shard of the stream goes on from the last one.
+     *
+     * @param lsn that the catalog will have in the log. It is no record, so whoever has read up to
+     *     an entry below has not seen the end of a shard, and whoever has read up to this one
+     *     begins with the next
+     * @return empty where that is not the last shard any more, or the stream is disabled
+     */
+    Optional<TableCatalog> withStreamShardEnded(StreamBounds shard, long lsn) {
+        TableCatalog known = catalog;
+        return known == null || !known.stream().equals(Optional.of(shard))
+                ? Optional.empty()
+                : Optional.of(
+                        new TableCatalog(
+                                known.version(),
+                                known.definition(),
+                                known.since(),
+                                Optional.of(
+                                        new StreamBounds(shard.label(), lsn, StreamBounds.OPEN))));
+    }
+
+    /** The shard of the stream that takes records, if any does. */
+    Optional<StreamBounds> openStreamShard() {
+        return catalog().flatMap(TableCatalog::stream).filter(StreamBounds::isOpen);
+    }
+
+    /** Where the last shard of the stream begins, as far as the log is committed. */
+    long streamShardLsn(long committedLsn) {
+        return streamShardLsn <= committedLsn ? streamShardLsn : appliedStreamShardLsn;
+    }
+
+    /** Returns whether no index, stream, time to live or version follows from a change. */
+    boolean isPlain() {
+        return costs.isEmpty() && !local.exist() && !tracking.isNeeded();
+    }
+
+    /** Returns null where the table is in one region. */
+    GlobalTable.@Nullable Definition global() {
+        return tracking.global();
+    }
+
+    /** Returns the command that puts the next catalog in force. */
+    Command defining(TableCatalog next) {
+        return new Command.TableDefined(
+                next, global() != null && next.definition().global() == null);
+    }
+
+    /** Returns the units of each index that a change concerns. */
+    List<IndexUnits> indexUnits(@Nullable StoredItem before, @Nullable StoredItem after) {
+        return costs.isEmpty() ? List.of() : costs.of(itemOf(before), itemOf(after));
+    }
+
+    /**
+     * What a change does to secondary indexes.
+     *
+     * @param units see {@link #indexUnits}
+     * @param local empty where the table has no local index
+     */
+    record IndexEffects(List<IndexUnits> units, Optional<CollectionEffect> local) {
+        boolean concernsGlobalIndex() {
+            for (int i = 0; i < units.size(); i++) {
+                if (!units.get(i).isLocal()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /**
+     * The command that makes a change, with a change record where a global index is concerned.
+     *
+     * @param expired whether the item goes since its time to live has passed
+     * @param stamp null where the table is in one region
+     */
+    byte[] command(
+            Change change,
+            @Nullable StoredItem before,
+            IndexEffects effects,
+            boolean expired,
+            Command.@Nullable Stamp stamp) {
+        StoredItem after = change instanceof Change.Put put ? put.item() : null;
+        byte[] command = command(change, before, effects);
+        return tracking.isNeeded()
+                ? tracking.command(command, trackedOf(before), itemOf(after), expired, stamp)
+                : command;
+    }
+
+    /** Expiry can do without an item that cannot be decoded: it drops outdated times by itself. */
+    private @Nullable Item trackedOf(@Nullable StoredItem before) {
+        try {
+            return itemOf(before);
+        } catch (MalformedEncodingException e) {
+            if (tracking.viewType() != null) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Whether the time to live of an item has passed. */
+    boolean isExpired(Item item, long nowMillis) {
+        ExpiryRule rule = tracking.expiry();
+        if (rule == null || !rule.isExpired(item, nowMillis / 1_000)) {
+            return false;
+        }
+        var setting = catalog == null ? null : catalog.definition().timeToLive();
+        Invariants.check(
+                setting != null
+                        && setting.enabled()
+                        && item.get(setting.attributeName()) instanceof AttributeValue.N(var time)
+                        && time.value().doubleValue() * 1_000 <= nowMillis,
+                "an item expires only after the time in the attribute that the catalog names");
+        return true;
+    }
+
+    /** Whether an item expires at this time, in seconds since 1970. */
+    boolean expiresAt(@Nullable StoredItem stored, long seconds) {
+        ExpiryRule rule = tracking.expiry();
+        return rule != null && rule.secondsOf(itemOf(stored)) == seconds;
+    }
+
+    private static @Nullable Item itemOf(@Nullable StoredItem stored) {
+        return stored == null ? null : stored.item();
+    }
+
+    private byte[] command(Change change, @Nullable StoredItem before, IndexEffects effects) {
+        boolean recorded = effects.concernsGlobalIndex();
+        Optional<CollectionEffect> effect = effects.local();
+        if (!recorded && effect.isEmpty()) {
+            return CommandCodec.encode(new Command.Changes(List.of(change)));
+        }
+        Optional<Item> keys = Optional.ofNullable(before).map(stored -> keysOf(stored.item()));
+        Command.RecordedChanges changes =
+                new Command.RecordedChanges(List.of(change), List.of(keys));
+        return CommandCodec.encode(
+                effect.isEmpty()
+                        ? changes
+                        : new Command.CollectionChanges(changes, recorded, List.of(effect.get())));
+    }
+
+    /** Leaves out what can be no key, so that it does not fill the entry. */
+    private Item keysOf(Item item) {
+        AttributesBuilder keys = new AttributesBuilder(keyNames.size());
+        item.attributes()
+                .forEach((name, value) -> {
+                    if (keyNames.contains(name) && isScalar(value)) {
+                        keys.put(name, value);
+                    }
+                });
+        return keys.toItem();
+    }
+
+    private static boolean isScalar(AttributeValue value) {
+        return value instanceof AttributeValue.S
+                || value instanceof AttributeValue.N
+                || value instanceof AttributeValue.B;
+    }
+}

@@ -1,0 +1,211 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.Messages;
+import dev.stator.protocol.clock.ClockJumps;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.Dating.Doubt;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.items.PartitionResponse.Refused;
+import dev.stator.protocol.items.PartitionResponse.Served;
+import dev.stator.protocol.items.PartitionResponse.Untimely;
+import dev.stator.replication.GroupId;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timestamps of a partition's items, as its leader gives and checks them. That of an item only
+ * rises, and the latest delete stands for all items that are not there. So a clock that was ahead
+ * leaves them ahead until the time has come. Transactions on such items are refused, since they
+ * would carry the timestamp into other partitions.
+ *
+ * <p>No new timestamp is at or below the <i>settled time</i>, which marks have promised to the
+ * archive. A new leader does not know the marks of earlier ones, and takes the latest time that
+ * they can have settled. A clock that falls far below the settled time ends the promise, since
+ * keeping it would stop all transactions until the clock has caught up.
+ */
+final class Timestamps {
+    private static final long SKEW_MICROS =
+            TimeUnit.MILLISECONDS.toMicros(Bounds.PREPARE_SKEW_MILLIS);
+
+    private final PartitionHost host;
+    private final GroupId group;
+
+    /** The highest timestamp of a delete that is proposed or known to be applied. */
+    private long maxDeleteMicros;
+
+    /** The highest timestamp that this replica has given or checked. */
+    private long maxSeenMicros;
+
+    private long settledMicros;
+
+    /** The highest timestamp of the recent transactions at this leader. */
+    private long transactionMicros;
+
+    /** The wall clock for the last timestamp that was given. */
+    private long givenAtMicros;
+
+    private long givenMicros;
+
+    Timestamps(PartitionHost host, GroupId group) {
+        this.host = host;
+        this.group = group;
+    }
+
+    private long nowMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis());
+    }
+
+    /** Returns whether the clock alone gives a timestamp that is later than this one. */
+    boolean hasPassed(long micros) {
+        return micros < nowMicros();
+    }
+
+    /** Returns the timestamp, or the clock if the timestamp lies beyond the present millisecond. */
+    long notAhead(long timestampMicros) {
+        long nowMicros = nowMicros();
+        return timestampMicros < nowMicros + TimeUnit.MILLISECONDS.toMicros(1)
+                ? timestampMicros
+                : nowMicros;
+    }
+
+    /** Returns one that is later than the item's, and than that of every item that is no more. */
+    long next(long itemMicros) {
+        long nowMicros = nowMicros();
+        long next = Math.max(nowMicros, Math.max(maxDeleteMicros, settledAt(nowMicros)) + 1);
+        next = Math.max(next, itemMicros + 1);
+        givenAtMicros = nowMicros;
+        givenMicros = next;
+        maxSeenMicros = Math.max(maxSeenMicros, next);
+        return next;
+    }
+
+    /**
+     * Returns the archive's time for the last timestamp of {@link #next}: the clock, if that is far
+     * below.
+     */
+    long archivedMicros(long timestampMicros) {
+        long limitMicros = givenAtMicros + Dating.TOLERANCE_MICROS;
+        if (timestampMicros <= limitMicros) {
+            return timestampMicros;
+        }
+        // No moment may have this write and lack the transaction whose result it has read.
+        long afterMicros =
+                Math.max(settledMicros, transactionMicros <= limitMicros ? transactionMicros : 0);
+        return Math.max(givenAtMicros, afterMicros + 1);
+    }
+
+    /** Dates the write with the last timestamp of {@link #next}. */
+    Dating datingOfWrite(long timestampMicros) {
+        long micros = archivedMicros(timestampMicros);
+        return dating(micros, micros != timestampMicros, givenAtMicros);
+    }
+
+    /** Dates a prepare or a commit. All partitions must keep to the transaction's timestamp. */
+    byte[] datedTransaction(byte[] command, long timestampMicros) {
+        long nowMicros = nowMicros();
+        long limitMicros = nowMicros + Dating.TOLERANCE_MICROS;
+        if (timestampMicros <= limitMicros
+                && (timestampMicros > transactionMicros || transactionMicros > limitMicros)) {
+            transactionMicros = timestampMicros;
+        }
+        return CommandCodec.dated(command, dating(timestampMicros, false, nowMicros));
+    }
+
+    private Dating dating(long micros, boolean differs, long nowMicros) {
+        ClockJumps jumps = host.clockJumps();
+        if (jumps == null) {
+            return Dating.NONE;
+        }
+        Doubt doubt = jumps.doubtAt(nowMicros);
+        if (micros - nowMicros > Dating.TOLERANCE_MICROS) {
+            doubt = doubt.and(new Doubt(nowMicros, micros, false));
+        }
+        return differs || !doubt.isEmpty() ? new Dating(micros, doubt) : Dating.NONE;
+    }
+
+    Dating datingOfMark() {
+        ClockJumps jumps = host.clockJumps();
+        long nowMicros = nowMicros();
+        return jumps == null ? Dating.NONE : new Dating(nowMicros, jumps.doubtAt(nowMicros));
+    }
+
+    void beginLeadership() {
+        settle(host.maySettleMicros());
+    }
+
+    /** Returns whether it is the last timestamp of {@link #next}, and far above its clock. */
+    boolean wasGivenAhead(long micros) {
+        return micros == givenMicros && micros - givenAtMicros > SKEW_MICROS;
+    }
+
+    /** Returns whether only a clock that was ahead can have given this time. */
+    boolean isAhead(long micros) {
+        return micros - nowMicros() > SKEW_MICROS;
+    }
+
+    /**
+     * Returns why an item cannot be prepared with this timestamp, or null where it can.
+     *
+     * @param image the item as it would be prepared on
+     */
+    @Nullable Served refusal(long timestampMicros, @Nullable StoredItem image) {
+        long nowMicros = nowMicros();
+        long itemMicros = image == null ? maxDeleteMicros : image.timestampMicros();
+        maxSeenMicros = Math.max(maxSeenMicros, itemMicros);
+        if (itemMicros - nowMicros > SKEW_MICROS) {
+            return ahead(itemMicros - nowMicros);
+        }
+        if (timestampMicros <= itemMicros) {
+            return new Untimely(itemMicros);
+        }
+        if (Math.abs(timestampMicros - nowMicros) > SKEW_MICROS) {
+            return new Untimely(0);
+        }
+        return timestampMicros <= settledAt(nowMicros) ? new Untimely(settledMicros) : null;
+    }
+
+    /** Gives and accepts no timestamp up to this one from now on. */
+    void settle(long micros) {
+        settledMicros = Math.max(settledAt(nowMicros()), micros);
+    }
+
+    private long settledAt(long nowMicros) {
+        if (settledMicros - nowMicros >= SKEW_MICROS) {
+            settledMicros = 0;
+        }
+        return settledMicros;
+    }
+
+    private Refused ahead(long micros) {
+        String message =
+                "Partition "
+                        + group.value()
+                        + " has timestamps that are "
+                        + TimeUnit.MICROSECONDS.toSeconds(micros)
+                        + Messages.AHEAD_OF_THE_CLOCK;
+        return new Refused(new ApiError.ServiceUnavailable(message), 0);
+    }
+
+    /** Returns how far the known timestamps are ahead, or zero where transactions tolerate it. */
+    long aheadMillis() {
+        long micros = Math.max(maxDeleteMicros, maxSeenMicros) - nowMicros();
+        return micros > SKEW_MICROS ? TimeUnit.MICROSECONDS.toMillis(micros) : 0;
+    }
+
+    /** Returns whether the partition, or one that it was split from, has ever deleted an item. */
+    boolean hasDeleted() {
+        return maxDeleteMicros > 0;
+    }
+
+    /** An item was deleted at this time, by this leader or an earlier one. */
+    void deleted(long timestampMicros) {
+        maxDeleteMicros = Math.max(maxDeleteMicros, timestampMicros);
+    }
+
+    /** Leadership was lost, and with it the deletes that were only proposed. */
+    void abandon(long committedMaxDeleteMicros) {
+        maxDeleteMicros = committedMaxDeleteMicros;
+    }
+}

@@ -1,0 +1,488 @@
+package dev.stator.storagenode.shard;
+
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.clock.ClockJumps;
+import dev.stator.protocol.items.PartitionResponse.NotLeader;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.HealingMessage;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.MembershipMessage;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.Message.PartitionAnswer;
+import dev.stator.protocol.messages.MetadataMessage;
+import dev.stator.protocol.messages.SnapshotMessage;
+import dev.stator.protocol.messages.SplitMessage;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.scrub.ScrubOrder;
+import dev.stator.protocol.scrub.ScrubReport;
+import dev.stator.protocol.store.StorePosition;
+import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.Leases;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
+import dev.stator.replication.ReplicationGroup;
+import dev.stator.storagenode.shard.context.ShardContext;
+import dev.stator.storagenode.shard.hosting.HostedReplicas;
+import dev.stator.storagenode.shard.port.ShardPort;
+import dev.stator.storagenode.shard.port.ShardSetup;
+import dev.stator.storagenode.shard.recovery.LoggedReplicas;
+import dev.stator.storagenode.shard.replica.HostedReplica;
+import dev.stator.storagenode.shard.scrub.Scrubber;
+import dev.stator.storagenode.shard.spool.Bases;
+import dev.stator.storagenode.shard.spool.Marks;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard of a storage node: many replicas with one owner thread, and the leases between that
+ * thread and the same shard of the other nodes. All nodes of a cluster have the same number of
+ * shards, and a group is in the same shard on every node.
+ *
+ * <p>This class takes the events and dispatches them to the parts that {@link ShardParts} creates.
+ * Each event carries the time. The effects of several events are written and sent together at
+ * {@link #flush}. Only replicas with work under way get ticks, so an idle one costs memory only.
+ */
+public final class StorageShard {
+    private final ShardContext shard;
+    private final ShardParts parts;
+    private final HostedReplicas replicas;
+
+    public StorageShard(ShardSetup setup, ShardPort port, long nowNanos) {
+        this.shard = new ShardContext(setup, port, nowNanos);
+        this.parts = new ShardParts(shard);
+        this.replicas = parts.replicas;
+    }
+
+    // ---- Start
+
+    /** Returns the object that takes the records of the WAL before {@link #start}. */
+    public LoggedReplicas logged() {
+        return replicas.logged();
+    }
+
+    /** Starts the recovered replicas from the positions that the store has. */
+    public void start(Map<Long, StorePosition> positions, long now) {
+        shard.beginEvent(now);
+        replicas.start(positions);
+    }
+
+    public boolean isStarted() {
+        return replicas.isStarted();
+    }
+
+    /** Creates a first member of a new group, unless the replica exists or was dropped. */
+    public void host(ReplicaDescriptor descriptor) {
+        replicas.host(descriptor);
+    }
+
+    // ---- Events
+
+    /**
+     * Handles a message. One that comes before the start is dropped, and its sender retries: until
+     * its log is replayed, a replica must neither answer nor appear absent.
+     */
+    public void onMessage(Envelope envelope, long now) {
+        shard.beginEvent(now);
+        if (!replicas.isStarted()) {
+            return;
+        }
+        Address from = envelope.from();
+        switch (envelope.message()) {
+            case Message.Replication(GroupId group, var message) ->
+                    onGroupMessage(from, group, message);
+            case Message.BetweenNodes(NodeMessage message) -> onNodeMessage(from.node(), message);
+            case Message.DiskFull(boolean isFull) ->
+                    shard.fullDisks().onTold(from.node(), isFull, now);
+            case Message.PartitionCall call -> onCall(from, call);
+            case MetadataMessage.PushRoutes(var ofSystem) ->
+                    ofSystem.forEach(parts.reports.sender()::follow);
+            case MetadataMessage.GroupsEnded(var groups) -> replicas.tombstones().onEnded(groups);
+            case Message.HostReplica(long callId, ReplicaDescriptor descriptor) -> {
+                replicas.host(descriptor);
+                if (from.role() != Address.Role.STORAGE) { // The replica itself answers a leader.
+                    answerWhenDurable(from, new Message.ReplicaHosted(callId, descriptor.group()));
+                }
+            }
+            case Message.DropReplica(long callId, GroupId group) ->
+                    replicas.drop(
+                            group,
+                            Optional.empty(),
+                            () ->
+                                    answerWhenDurable(
+                                            from, new Message.ReplicaDropped(callId, group)));
+            case MembershipMessage.JoinGroup(var descriptor) -> replicas.join(descriptor);
+            case MembershipMessage.ChangeMembers(GroupId group, var members) ->
+                    Optional.ofNullable(replicas.find(group))
+                            .ifPresent(replica -> replica.changeMembers(members));
+            case MembershipMessage.TellRemoved(GroupId group, NodeId node) ->
+                    Optional.ofNullable(replicas.find(group))
+                            .ifPresent(replica -> replica.group().tellRemoved(node));
+            case SplitMessage.HostChild(var descriptor, long lsn) ->
+                    replicas.hostChild(descriptor, lsn);
+            case SplitMessage.SplitPartition split ->
+                    replicas.member(split.group())
+                            .ifPresent(replica -> parts.splitRequests.take(replica, from, split));
+            case IndexMessage index -> onIndexMessage(from, index);
+            case HealingMessage healing -> parts.healer.onMessage(from, healing);
+            case Message.Scrub(var scrub) ->
+                    scrubber().ifPresent(each -> each.onMessage(from, scrub));
+            case SnapshotMessage snapshot ->
+                    parts.snapshots.onMessage(
+                            replicas.find(snapshot.group()), from, snapshot, shard.nowNanos());
+            default ->
+                    throw new IllegalArgumentException(
+                            "not a message for a storage node: " + envelope);
+        }
+    }
+
+    private void onCall(Address from, Message.PartitionCall call) {
+        HostedReplica replica = replicas.find(call.group());
+        if (replica == null || !replica.isUsable()) {
+            replicas.absent()
+                    .handle(
+                            call,
+                            said -> shard.send(from, new PartitionAnswer(call.callId(), said)));
+        } else if (from.role() == Address.Role.ADMIN
+                && from.node().equals(shard.address().node())
+                && replica.leads()
+                && !call.isOfTerm(replica.group().leaderBallot().round())) {
+            // A later auto-admin may have declared that the groups in this write have ended.
+            shard.send(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
+        } else {
+            replica.storage().onCall(from, call);
+            hurry(replica);
+        }
+    }
+
+    /** Lets a group that is waited for, and has no leader, campaign before the idle ones. */
+    private void hurry(@Nullable HostedReplica replica) {
+        if (replica != null
+                && shard.awake().hasBacklog()
+                && !replica.group().hearsLeader(shard.nowNanos())
+                && parts.handOver.mayCampaign()) {
+            shard.awake().tickNow(replica, shard.nowNanos());
+        }
+    }
+
+    private void onGroupMessage(Address from, GroupId group, GroupMessage message) {
+        HostedReplica replica = replicas.find(group);
+        if (replica == null) {
+            message.answerWithoutReplica(shard.address().node())
+                    .ifPresent(answer -> shard.send(from, new Message.Replication(group, answer)));
+        } else if (!replica.stopped()) {
+            shard.wake(replica);
+            replica.onMessage(from.node(), message);
+            if (message instanceof GroupMessage.HandedOver handedOver
+                    && parts.handOver.succeeds(replica, handedOver)) {
+                shard.awake().tickNow(replica, shard.nowNanos());
+            }
+        }
+    }
+
+    private void onIndexMessage(Address from, IndexMessage message) {
+        HostedReplica replica = replicas.find(message.recipient());
+        if (replica != null) {
+            shard.wake(replica);
+            replica.indexes().onMessage(from, message);
+        }
+    }
+
+    private void onNodeMessage(NodeId from, NodeMessage message) {
+        shard.leases()
+                .onMessage(
+                        from,
+                        message,
+                        shard.nowNanos(),
+                        this::sendToNode,
+                        new Leases.GroupNews() {
+                            @Override
+                            public void ceded(NodeMessage.GroupBallot ceded) {
+                                HostedReplica replica = replicas.find(ceded.group());
+                                if (replica != null) {
+                                    shard.wake(replica);
+                                    replica.group().onCeded(ceded.ballot(), shard.nowNanos());
+                                }
+                            }
+
+                            @Override
+                            public void withdrawn(
+                                    NodeId follower, NodeMessage.GroupBallot withdrawn) {
+                                HostedReplica replica = replicas.find(withdrawn.group());
+                                if (replica != null) {
+                                    shard.wake(replica);
+                                    replica.group().onWithdrawn(follower, withdrawn.ballot());
+                                }
+                            }
+                        });
+    }
+
+    /** Answers once all records that were appended so far are durable. */
+    private void answerWhenDurable(Address to, Message message) {
+        shard.tickets().answerWhenDurable(new Envelope(shard.address(), to, message));
+    }
+
+    private void sendToNode(NodeId to, NodeMessage message) {
+        shard.send(shard.storageOf(to), new Message.BetweenNodes(message));
+    }
+
+    /** Reports that the shard's first {@code records} records are durable. */
+    public void onLogSynced(long records, long now) {
+        shard.beginEvent(now);
+        shard.tickets().onSynced(records);
+    }
+
+    /** Runs a completion of the port as an event. */
+    public void resume(Runnable then, long now) {
+        shard.beginEvent(now);
+        then.run();
+    }
+
+    /** Reports that the store has applied the group's log up to the LSN. */
+    public void onStoreApplied(GroupId group, long lsn, long now) {
+        shard.beginEvent(now);
+        HostedReplica replica = replicas.find(group);
+        if (replica != null && !replica.stopped()) {
+            replica.wakeUnlessFollower();
+            if (parts.splits.onApplied(replica, lsn)) {
+                if (parts.handOver.mayCampaign()) {
+                    shard.awake().tickNow(replica, now);
+                }
+            } else {
+                replica.storage().onApplied(lsn);
+                parts.handOver.onApplied(replica);
+            }
+        }
+    }
+
+    /** Reports that the store has these groups' logs on disk up to these LSNs. */
+    public void onStoreFlushed(Map<Long, Long> lsns, long now) {
+        shard.beginEvent(now);
+        shard.checkpoints().onFlushed();
+        onPartFlushed(lsns, now);
+    }
+
+    /** Reports some groups of a flush in advance. Those that it has not advanced stay asleep. */
+    public void onPartFlushed(Map<Long, Long> lsns, long now) {
+        shard.beginEvent(now);
+        lsns.forEach((id, lsn) -> {
+            HostedReplica replica = replicas.find(new GroupId(id));
+            if (replica != null && !replica.stopped() && replica.group().onFlushed(lsn)) {
+                shard.wake(replica);
+            }
+        });
+    }
+
+    /**
+     * Asks for the group's state in the WAL's current segment, so that an old segment can be
+     * deleted.
+     */
+    public void checkpoint(GroupId group, long now) {
+        shard.beginEvent(now);
+        HostedReplica replica = replicas.find(group);
+        // A replica that joins has only a tombstone until it has its first log.
+        if (!replicas.tombstones().checkpoint(group) && replica != null) {
+            shard.checkpoints().want(replica, now);
+        }
+    }
+
+    /** Takes the cluster's new list of nodes. */
+    public void onNodes(List<ClusterNode> nodes) {
+        shard.peers().become(nodes);
+        parts.reports.sender().become(nodes);
+    }
+
+    /** Gives the spool the marks of the shard's leaders. */
+    public void mark(Marks.Order order, long now) {
+        shard.beginEvent(now);
+        replicas.mark(order);
+    }
+
+    /** Takes the present orders for bases of the shard's groups. */
+    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+        if (parts.bases != null) {
+            parts.bases.obey(orders, listener);
+        }
+    }
+
+    /** Lets time pass. Call it when {@link #idleNanos} have elapsed. */
+    public void onTick(long now) {
+        shard.beginEvent(now);
+        if (!replicas.isStarted()) {
+            return;
+        }
+        shard.leases().onTick(now, this::sendToNode);
+        watchPeers();
+        ClockJumps jumps = shard.clockJumps();
+        if (jumps != null) {
+            jumps.watch();
+        }
+        parts.handOver.onTick();
+        hurry(replicas.find(GroupId.SYSTEM));
+        shard.awake().onTick(now, parts.handOver.mayCampaign());
+        shard.logs().onTick(replicas.all(), now);
+        shard.pages().onTick(now);
+        shard.parkedReads().onTick(now);
+        if (shard.intake().walHasRoomToSpare()) {
+            shard.checkpoints().onTick(now);
+        }
+        parts.snapshots.onTick(replicas.all());
+        parts.healer.onTick();
+        if (parts.scrubber != null) {
+            parts.scrubber.onTick();
+        }
+        if (parts.bases != null) {
+            parts.bases.onTick();
+        }
+        shard.sweepItemCaches();
+        parts.reports.onTick(replicas.byGroup(), now);
+    }
+
+    /**
+     * Returns the time until the next tick. An idle shard needs none until a heartbeat is due or
+     * another node counts as silent.
+     */
+    public long idleNanos(long now) {
+        long idle = Math.min(shard.awake().idleNanos(now), shard.leases().idleNanos(now));
+        idle = Math.min(idle, shard.parkedReads().idleNanos(now));
+        boolean busy =
+                !shard.checkpoints().isEmpty()
+                        || !parts.snapshots.isIdle()
+                        || !parts.healer.isIdle()
+                        || (parts.scrubber != null && !parts.scrubber.isIdle())
+                        || (parts.bases != null && !parts.bases.isIdle())
+                        || parts.reports.sender().hasNews();
+        return busy ? ShardContext.TICK_NANOS : Math.max(idle, ShardContext.TICK_NANOS);
+    }
+
+    private void watchPeers() {
+        if (shard.peers().look(shard.nowNanos(), parts.reports.sender()::catchUp)) {
+            shard.awake().addAll(replicas.byGroup());
+        }
+        shard.awake().sweep(shard.leases().isCongested(shard.nowNanos()));
+    }
+
+    /** Writes and sends the effects of the events since the last call. */
+    public void flush(long now) {
+        shard.beginEvent(now);
+        parts.flush();
+    }
+
+    // ---- Stop
+
+    /** Gives up every leadership, so that other nodes need not wait for leases to end. */
+    public void resignAll(long now) {
+        shard.beginEvent(now);
+        parts.handOver.resignAll();
+    }
+
+    /** Hands every leadership over before a stop. Call it until it returns true. */
+    public boolean handOver(long now) {
+        shard.beginEvent(now);
+        return parts.handOver.advance();
+    }
+
+    /** Releases the views of the store. No event may follow, and no read may be under way. */
+    public void close() {
+        parts.snapshots.close();
+    }
+
+    // ---- Status
+
+    /** Returns the size of all logs in memory when it was last measured. */
+    public long logBytes() {
+        return shard.logs().bytes();
+    }
+
+    /** Returns how busy clients keep the shard, from 0 to 1. */
+    public double clientLoad(long now) {
+        return shard.calls().load(now);
+    }
+
+    /** Returns the dropped replicas whose tombstones the shard still keeps. */
+    public List<ReplicaDescriptor> tombstones() {
+        return replicas.tombstones().descriptors();
+    }
+
+    /** Returns the bytes of keys and values that snapshots have delivered in this run. */
+    public long snapshotBytes() {
+        return parts.snapshots.receiver().takenBytes();
+    }
+
+    /** Returns the next groups of which the shard has a replica, in their order. */
+    public List<GroupId> groupsFrom(GroupId first, int countMax) {
+        List<GroupId> groups = new ArrayList<>();
+        // A stream would first count all that follow.
+        var each = replicas.byGroup().tailMap(first, true).keySet().iterator();
+        while (each.hasNext() && groups.size() < countMax) {
+            groups.add(each.next());
+        }
+        return groups;
+    }
+
+    /** Returns the status of every replica, for tests and checkers. */
+    public List<ReplicaStatus> status(long now) {
+        shard.beginEvent(now);
+        return replicas.all().stream().map(this::statusOf).toList();
+    }
+
+    private ReplicaStatus statusOf(HostedReplica replica) {
+        return ReplicaStatus.of(replica, parts.healer.lacksRecords(replica));
+    }
+
+    /**
+     * Returns whether the shard has a replica of the group without a leader. A new group needs
+     * none, and a leader behind a broken link counts while the others form a quorum.
+     */
+    public boolean isLeaderless(
+            GroupId id, Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed, long now) {
+        HostedReplica replica = replicas.find(id);
+        if (replica == null) {
+            return false;
+        }
+        ReplicationGroup group = replica.group();
+        NodeId leader = group.leaderBallot().owner();
+        boolean isLed = group.hearsLeader(now) && (group.leads() || !isSilent.test(leader));
+        boolean isLedUnheard = isRelayed.test(leader) && hearsQuorum(group, isSilent);
+        return !isLed && !isLedUnheard && group.lastLsn() > 0;
+    }
+
+    private static boolean hearsQuorum(ReplicationGroup group, Predicate<NodeId> isSilent) {
+        Configuration members = group.configuration();
+        return members.isQuorum(
+                members.all().stream().map(Member::node).filter(isSilent.negate()).toList());
+    }
+
+    /** Returns the status of the group's replica, if the shard has one. */
+    public Optional<ReplicaStatus> status(GroupId group, long now) {
+        shard.beginEvent(now);
+        return Optional.ofNullable(replicas.find(group)).map(this::statusOf);
+    }
+
+    /**
+     * Takes an operator's order, and returns the scrubs of the shard's replicas of these groups.
+     */
+    public List<ScrubReport> scrubs(Collection<GroupId> groups, ScrubOrder order, long now) {
+        shard.beginEvent(now);
+        scrubber().ifPresent(scrubber -> scrubber.take(order));
+        return scrubber().map(scrubber -> scrubber.reports(groups)).orElse(List.of());
+    }
+
+    private Optional<Scrubber> scrubber() {
+        return Optional.ofNullable(parts.scrubber);
+    }
+
+    /** Returns the parts, for tests. */
+    ShardParts parts() {
+        return parts;
+    }
+}

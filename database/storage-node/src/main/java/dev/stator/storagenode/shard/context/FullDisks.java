@@ -1,0 +1,135 @@
+package dev.stator.storagenode.shard.context;
+
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Leases;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.ReplicationGroup;
+import dev.stator.storagenode.shard.port.ShardPort;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tracks which nodes have a full disk. A full node tells the others every second.
+ *
+ * <p>A leader takes writes only while it and a quorum have room: a write that no quorum stores
+ * would cost it its leadership, and the group its reads. A full leader hands its group over if the
+ * others are a quorum with room. The system group is exempt, so that tables can be deleted.
+ */
+public final class FullDisks {
+    static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A node counts as full for this long after its last message. */
+    static final long BELIEVED_NANOS = 3 * TELL_EVERY_NANOS;
+
+    /** Replicas grow alike, so a leader first waits to see whether the others fill up too. */
+    static final long HAND_OVER_AFTER_NANOS = 2 * TELL_EVERY_NANOS;
+
+    private final ShardPort port;
+    private final Address address;
+    private final Leases leases;
+    private final PeerWatch peers;
+
+    /** The time of each full node's last message. The order of this map has no effect. */
+    private final Map<NodeId, Long> toldAtNanos = new HashMap<>();
+
+    private boolean wasFull;
+    private long fullSinceNanos;
+    private long tellAtNanos;
+
+    FullDisks(ShardPort port, Address address, Leases leases, PeerWatch peers) {
+        this.port = port;
+        this.address = address;
+        this.leases = leases;
+        this.peers = peers;
+    }
+
+    public void onTold(NodeId node, boolean isFull, long now) {
+        if (isFull) {
+            toldAtNanos.put(node, now);
+        } else {
+            toldAtNanos.remove(node);
+        }
+    }
+
+    /** Returns whether it is time to hand over the groups that are better led elsewhere. */
+    public boolean onTick(long now) {
+        if (!toldAtNanos.isEmpty()) {
+            toldAtNanos.values().removeIf(atNanos -> now - atNanos >= BELIEVED_NANOS);
+        }
+        boolean isFull = port.diskIsFull();
+        if (isFull == wasFull && (!isFull || now - tellAtNanos < 0)) {
+            return false;
+        }
+        if (!wasFull) {
+            fullSinceNanos = now;
+        }
+        wasFull = isFull;
+        tellAtNanos = now + TELL_EVERY_NANOS;
+        tell(isFull);
+        return isFull && now - fullSinceNanos >= HAND_OVER_AFTER_NANOS;
+    }
+
+    private void tell(boolean isFull) {
+        if (!areTold()) {
+            return;
+        }
+        for (NodeId node : peers.nodes()) {
+            if (!node.equals(address.node())) {
+                Message told = new Message.DiskFull(isFull);
+                port.send(
+                        new Envelope(
+                                address,
+                                new Address(node, address.role(), address.instance()),
+                                told));
+            }
+        }
+    }
+
+    private boolean areTold() {
+        return port.featureLevel() >= FeatureLevel.FULL_DISKS;
+    }
+
+    /** Returns whether the group's leader must refuse writes that need room. */
+    public boolean lacksRoom(ReplicationGroup group, long now) {
+        return (port.diskIsFull() || lacksQuorum(group, now)) && !group.id().equals(GroupId.SYSTEM);
+    }
+
+    /**
+     * Returns whether the full disk of another member leaves this group without a quorum that has
+     * room.
+     */
+    public boolean lacksQuorum(ReplicationGroup group, long now) {
+        return !toldAtNanos.isEmpty() && hasFullMember(group) && !hasQuorumWithRoom(group, now);
+    }
+
+    /** Returns whether this node is full, and the group could take writes under another leader. */
+    public boolean isBetterLedElsewhere(ReplicationGroup group, long now) {
+        return port.diskIsFull()
+                && areTold()
+                && !group.id().equals(GroupId.SYSTEM)
+                && hasQuorumWithRoom(group, now);
+    }
+
+    private boolean hasFullMember(ReplicationGroup group) {
+        return group.members().stream().map(Member::node).anyMatch(toldAtNanos::containsKey);
+    }
+
+    private boolean hasQuorumWithRoom(ReplicationGroup group, long now) {
+        List<Member> members = group.members();
+        return members.stream().map(Member::node).filter(node -> hasRoom(node, now)).count()
+                > members.size() / 2;
+    }
+
+    private boolean hasRoom(NodeId node, long now) {
+        return node.equals(address.node())
+                ? !port.diskIsFull()
+                : !toldAtNanos.containsKey(node) && leases.heardIncarnation(node, now) != 0;
+    }
+}

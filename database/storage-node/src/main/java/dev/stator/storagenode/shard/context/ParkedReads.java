@@ -1,0 +1,77 @@
+package dev.stator.storagenode.shard.context;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Schedules the reads that wait at a shard's leaders for the next record of a stream. It wakes no
+ * replica, and ends the waits of all replicas together, so that idle readers cost few events.
+ */
+public final class ParkedReads {
+    /** At the bound a read is answered without waiting. */
+    static final int READS_MAX = 16_384;
+
+    /** A wait ends up to this much after its time. */
+    static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** The reads of one replica. */
+    public interface Holder {
+        /** Answers the reads whose time is over. */
+        void expire(long nowNanos);
+
+        /** Answers the reads that have something to tell. */
+        void review();
+
+        boolean isEmpty();
+    }
+
+    private final SequencedSet<Holder> holders = new LinkedHashSet<>();
+    private final SequencedSet<Holder> changed = new LinkedHashSet<>();
+    private int reads;
+    private long sweptNanos;
+
+    ParkedReads(long nowNanos) {
+        sweptNanos = nowNanos;
+    }
+
+    /** Counts a read in. Returns false at the bound. */
+    public boolean add(Holder holder) {
+        if (reads == READS_MAX) {
+            return false;
+        }
+        reads++;
+        holders.add(holder);
+        return true;
+    }
+
+    /** Counts a read out. */
+    public void answered() {
+        reads--;
+    }
+
+    /** Has the reads reviewed after the current events, so that one page has all their records. */
+    public void changed(Holder holder) {
+        changed.add(holder);
+    }
+
+    public void flush() {
+        while (!changed.isEmpty()) {
+            changed.removeFirst().review();
+        }
+    }
+
+    public void onTick(long nowNanos) {
+        if (idleNanos(nowNanos) > 0) {
+            return;
+        }
+        sweptNanos = nowNanos;
+        holders.forEach(holder -> holder.expire(nowNanos));
+        holders.removeIf(Holder::isEmpty);
+    }
+
+    /** Returns the time until the next tick is needed. */
+    public long idleNanos(long nowNanos) {
+        return holders.isEmpty() ? Long.MAX_VALUE : sweptNanos + SWEEP_NANOS - nowNanos;
+    }
+}

@@ -1,0 +1,71 @@
+package dev.stator.storagenode.shard.context;
+
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.replication.Leases;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Notices when another node falls silent, restarts or comes back. Its groups then need a leader, or
+ * it needs the messages that it has missed.
+ */
+public final class PeerWatch {
+    private final Leases leases;
+    private List<NodeId> nodes;
+
+    private List<NodeId> storageNodes;
+    private final SequencedMap<NodeId, Long> heard = new TreeMap<>();
+    private final SequencedMap<NodeId, Long> exchanging = new TreeMap<>();
+
+    PeerWatch(Leases leases, List<NodeId> nodes) {
+        this.leases = leases;
+        this.nodes = nodes;
+
+        this.storageNodes = nodes;
+    }
+
+    /** Takes the cluster's new list of nodes. */
+    public void become(List<ClusterNode> present) {
+        nodes = present.stream().map(ClusterNode::node).toList();
+        storageNodes =
+                NodeList.with(NodeRole.STORAGE, present).stream().map(ClusterNode::node).toList();
+        leases.know(nodes);
+        heard.keySet().retainAll(nodes);
+        exchanging.keySet().retainAll(nodes);
+    }
+
+    List<NodeId> nodes() {
+        return nodes;
+    }
+
+    public List<NodeId> storageNodes() {
+        return storageNodes;
+    }
+
+    /**
+     * Returns whether a node has fallen silent, restarted or come back since the last look.
+     *
+     * @param heardAgain gets each node that may have missed or forgotten what it was told
+     */
+    public boolean look(long nowNanos, Consumer<NodeId> heardAgain) {
+        boolean news = false;
+        for (NodeId node : nodes) {
+            long run = leases.heardIncarnation(node, nowNanos);
+            Long before = heard.put(node, run);
+            long since = leases.exchangingSinceNanos(node);
+            Long sinceBefore = exchanging.put(node, since);
+            news |=
+                    (before != null && before != run)
+                            || (sinceBefore != null && sinceBefore != since);
+            if (run != 0 && (before == null || before != run)) {
+                heardAgain.accept(node);
+            }
+        }
+        return news;
+    }
+}

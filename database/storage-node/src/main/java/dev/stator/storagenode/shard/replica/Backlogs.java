@@ -1,0 +1,207 @@
+package dev.stator.storagenode.shard.replica;
+
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.format.StreamEntry;
+import dev.stator.replication.BacklogSender;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.ReplicationGroup;
+import dev.stator.replication.Stretch;
+import dev.stator.storagenode.shard.context.ShardContext;
+import dev.stator.storagenode.shard.port.ShardPort;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Saves the entries that members and indexes lack to the change log when the logs in memory are
+ * cut, and reads them back on demand. Entries with stream records are in the change log already.
+ *
+ * <p>Correctness does not depend on a backlog: a member that meets a gap gets a snapshot, and an
+ * index is repaired. So a group's backlog is given up when the node has no room for it, or when a
+ * snapshot would be smaller.
+ */
+public final class Backlogs {
+    /** The most reads under way. Each one fills one message. */
+    static final int READS_MAX = 4;
+
+    private final ShardContext shard;
+    private final Function<GroupId, OptionalLong> sizes;
+
+    /** The groups in which a member lacked entries at the last cut. It is never iterated. */
+    private final Map<GroupId, Kept> kept = new HashMap<>();
+
+    private final SequencedMap<Reader, Runnable> waiting = new LinkedHashMap<>();
+    private int reads;
+
+    private static final class Kept {
+        private final long sinceNanos;
+        private long bytes;
+        private boolean givenUp;
+
+        Kept(long sinceNanos) {
+            this.sinceNanos = sinceNanos;
+        }
+    }
+
+    /**
+     * Identifies one reader of a group's backlog.
+     *
+     * @param index the index that the node feeds, or NONE if the node itself is catching up
+     */
+    record Reader(GroupId group, NodeId node, TableId index) {}
+
+    /**
+     * @param sizes returns the size of a group's items, if the census has counted them
+     */
+    public Backlogs(ShardContext shard, Function<GroupId, OptionalLong> sizes) {
+        this.shard = shard;
+        this.sizes = sizes;
+    }
+
+    /**
+     * Saves what members lack before the replica's log is cut.
+     *
+     * @return the LSN up to which the log may be cut
+     */
+    long keep(HostedReplica replica, long toLsn) {
+        if (toLsn > replica.group().baseLsn()) {
+            keepForMembers(replica, toLsn);
+        }
+        return toLsn;
+    }
+
+    private void keepForMembers(HostedReplica replica, long toLsn) {
+        ReplicationGroup group = replica.group();
+        long afterLsn = Math.max(group.baseLsn(), group.lackedAboveLsn(shard.nowNanos()));
+        if (afterLsn >= toLsn || !replica.isUsable()) {
+            kept.remove(replica.id());
+            return;
+        }
+        Kept backlog = kept.computeIfAbsent(replica.id(), _ -> new Kept(shard.nowNanos()));
+        backlog.givenUp |= isOutgrown(replica, backlog);
+        if (backlog.givenUp) {
+            return;
+        }
+        for (long lsn = afterLsn + 1; lsn <= toLsn; lsn++) {
+            backlog.bytes += group.entry(lsn).sizeBytes();
+        }
+        backlog.givenUp = !give(group, afterLsn, toLsn);
+    }
+
+    /**
+     * Saves the log up to an LSN for the indexes. It saves from the first entry on, because the
+     * files accept nothing below what they have, and a member may lack those entries.
+     *
+     * @return false if there is no room
+     */
+    boolean keepForIndexes(HostedReplica replica, long toLsn) {
+        return give(replica.group(), replica.group().baseLsn(), toLsn);
+    }
+
+    private boolean give(ReplicationGroup group, long afterLsn, long toLsn) {
+        List<LogEntry> entries = new ArrayList<>();
+        entries.add(BacklogReading.placeholder(afterLsn, group.ballotAt(afterLsn)));
+        for (long lsn = afterLsn + 1; lsn <= toLsn; lsn++) {
+            LogEntry entry = group.entry(lsn);
+            if (!StreamEntry.isTold(entry)) {
+                entries.add(entry);
+            }
+        }
+        return shard.port().keepInBacklog(group.id(), entries);
+    }
+
+    /** Returns whether the backlog's start has expired, or the backlog is larger than the items. */
+    private boolean isOutgrown(HostedReplica replica, Kept backlog) {
+        return shard.nowNanos() - backlog.sinceNanos >= ShardPort.BACKLOG_KEPT.toNanos()
+                || (backlog.bytes > shard.limits().catchUpBytes()
+                        && backlog.bytes > sizes.apply(replica.id()).orElse(Long.MAX_VALUE));
+    }
+
+    boolean has(GroupId group) {
+        Kept backlog = kept.get(group);
+        return (backlog == null || !backlog.givenUp) && shard.port().hasBacklog(group);
+    }
+
+    /** Forgets the backlog of a stopped replica. */
+    void forget(GroupId group) {
+        kept.remove(group);
+    }
+
+    /** Reads the next entries for a follower. */
+    void read(HostedReplica replica, NodeId follower) {
+        Supplier<Optional<BacklogSender>> sender = replica.group()::backlogs;
+        await(
+                new Reader(replica.id(), follower, TableId.NONE),
+                () -> sender.get().flatMap(present -> present.wantedBy(follower)),
+                (stretch, run) ->
+                        sender.get()
+                                .ifPresent(present -> {
+                                    present.onRead(follower, stretch, run, shard.nowNanos());
+                                    shard.wake(replica);
+                                }));
+    }
+
+    /**
+     * Reads the next entries for an index.
+     *
+     * @param then gets the first entries of the stretch, without a gap. It is not called if the
+     *     reader asks for another stretch before its turn
+     */
+    void read(Reader reader, Stretch stretch, Consumer<List<LogEntry>> then) {
+        await(
+                reader,
+                () -> Optional.of(stretch),
+                (_, run) -> {
+                    boolean follows = !run.isEmpty() && run.getFirst().lsn() == stretch.afterLsn();
+                    then.accept(follows ? run.subList(1, run.size()) : List.of());
+                });
+    }
+
+    /** Queues a read. Readers take turns. */
+    private void await(
+            Reader reader,
+            Supplier<Optional<Stretch>> wanted,
+            BiConsumer<Stretch, List<LogEntry>> then) {
+        waiting.put(
+                reader,
+                () -> wanted.get().ifPresent(stretch -> read(reader.group(), stretch, then)));
+        beginReads();
+    }
+
+    private void beginReads() {
+        while (reads < READS_MAX && !waiting.isEmpty()) {
+            waiting.pollFirstEntry().getValue().run();
+        }
+    }
+
+    private void read(GroupId group, Stretch stretch, BiConsumer<Stretch, List<LogEntry>> then) {
+        reads++;
+        ShardPort port = shard.port();
+        BacklogReading reading = new BacklogReading(stretch);
+        long afterLsn = Math.max(0, stretch.afterLsn() - 1);
+        LongConsumer done =
+                _ -> {
+                    reads--;
+                    then.accept(stretch, reading.run());
+                    beginReads();
+                };
+        port.readBacklog(
+                group,
+                afterLsn,
+                stretch.toLsn(),
+                reading.ofBacklog(),
+                () -> port.readLog(group, afterLsn, stretch.toLsn(), reading.ofStreams(), done));
+    }
+}

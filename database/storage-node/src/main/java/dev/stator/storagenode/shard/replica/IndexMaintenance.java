@@ -1,0 +1,442 @@
+package dev.stator.storagenode.shard.replica;
+
+import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.PartitionState.Records;
+import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.IndexMessage.AskLog;
+import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
+import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
+import dev.stator.protocol.messages.IndexMessage.DefineTable;
+import dev.stator.protocol.messages.IndexMessage.EndStreamShard;
+import dev.stator.protocol.messages.IndexMessage.EntriesListed;
+import dev.stator.protocol.messages.IndexMessage.ListEntries;
+import dev.stator.protocol.messages.IndexMessage.LogTold;
+import dev.stator.protocol.messages.IndexMessage.TableDefined;
+import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.streams.StreamBounds;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.storagenode.indexes.EntryListing;
+import dev.stator.storagenode.indexes.EntryLookup;
+import dev.stator.storagenode.indexes.FeedHost;
+import dev.stator.storagenode.indexes.Propagator;
+import dev.stator.storagenode.partition.Partition;
+import dev.stator.storagenode.partition.PartitionHost.Collector;
+import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
+import dev.stator.storagenode.partition.PartitionHost.Urgency;
+import dev.stator.storagenode.shard.context.ShardContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does a replica's work for global secondary indexes, both as the source of changes and as a
+ * partition of an index. It connects the partition with a {@link Propagator}, and both with the
+ * network.
+ */
+public final class IndexMaintenance implements FeedHost {
+    private final HostedReplica replica;
+    private final ShardContext shard;
+    private final Propagator propagator;
+    private final UntakenLog untaken;
+
+    /** Auto-admin's open question, or null. */
+    private @Nullable Question question;
+
+    /**
+     * Auto-admin's question whether this partition knows its table's indexes and has backfilled
+     * them. Auto-admin repeats it, but the replica also answers as soon as the answer changes.
+     */
+    private static final class Question {
+        private final Address from;
+        private final DefineTable define;
+
+        /**
+         * The indexes that the last answer named as backfilled, or null before the first answer.
+         */
+        private @Nullable List<TableId> told;
+
+        Question(Address from, DefineTable define) {
+            this.from = from;
+            this.define = define;
+        }
+
+        boolean isAboutMoreThan(List<TableId> backfilled) {
+            for (SecondaryIndex.Global index : define.definition().schema().globalIndexes()) {
+                boolean isMade = index.state().status() == IndexStatus.CREATING;
+                if (isMade && !backfilled.contains(index.placement().id())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    IndexMaintenance(HostedReplica replica, ShardContext shard, Backlogs backlogs) {
+        this.replica = replica;
+        this.shard = shard;
+        this.propagator = new Propagator(this);
+        this.untaken = new UntakenLog(replica, shard, backlogs);
+    }
+
+    void leadershipChanged() {
+        question = null;
+        propagator.reset();
+    }
+
+    /**
+     * Advances the feeds, and answers auto-admin if there is news.
+     *
+     * @return whether work is still under way
+     */
+    boolean advance() {
+        boolean underWay = propagator.advance();
+        Question open = question;
+        if (open != null) {
+            if (open.told == null) {
+                define(open);
+            } else if (!open.told.equals(propagator.backfilled())) {
+                tell(open);
+            }
+        }
+        return underWay || question != null;
+    }
+
+    /**
+     * Returns how far the log may be cut, given that the group wants to cut it up to {@code toLsn}.
+     */
+    long release(long toLsn) {
+        return untaken.release(toLsn);
+    }
+
+    /** Returns whether a cut is held back, so that the group must ask again. */
+    boolean holdsCut() {
+        return untaken.holdsCut();
+    }
+
+    /** Feeds newly committed changes to the indexes. One call covers many entries. */
+    void committed() {
+        if (replica.isUsable() && replica.partition().records().bytes() > 0) {
+            propagator.advance();
+        }
+    }
+
+    /**
+     * Publishes how far each index lags. It is called before a write is answered, so that a later
+     * read of an index can wait for that write.
+     */
+    void tellProgress() {
+        propagator.tellProgress();
+    }
+
+    public Propagator propagator() {
+        return propagator;
+    }
+
+    public SequencedMap<TableId, Propagator.Lag> lags() {
+        return propagator.lags();
+    }
+
+    /** Returns the size of the change records that some index has not taken. */
+    public long untakenBytes() {
+        propagator.advance();
+        return propagator.untakenBytes();
+    }
+
+    /** Returns whether an index is being repaired from this partition. */
+    public boolean repairs() {
+        return propagator.repairs();
+    }
+
+    /**
+     * Returns whether it is known how far each index has got, and so whether one needs a repair.
+     */
+    public boolean knowsPositions() {
+        return propagator.knowsPositions();
+    }
+
+    // ---- Messages
+
+    public void onMessage(Address from, IndexMessage message) {
+        switch (message) {
+            case DefineTable define -> {
+                if (replica.group().leads()) { // A follower would never end the question.
+                    question = new Question(from, define);
+                    define(question);
+                }
+            }
+            case EndStreamShard end -> endStreamShard(from, end);
+            case TakeChanges take -> take(from, take);
+            case AskLog ask -> tellLog(from, ask);
+            case ListEntries list ->
+                    list(
+                            from,
+                            list,
+                            list.source(),
+                            answer -> EntryListing.list(replica.partition(), list, answer));
+            case IndexMessage.FindEntries find ->
+                    list(
+                            from,
+                            find,
+                            find.source(),
+                            answer ->
+                                    new EntryLookup(
+                                                    replica.partition(),
+                                                    replica.storage(),
+                                                    find,
+                                                    answer)
+                                            .begin());
+            case ChangesTaken _, EntriesListed _, LogTold _ -> {
+                propagator.answered(from.node(), message);
+                advance();
+            }
+            case ChangesNotTaken _ -> propagator.answered(from.node(), message);
+            case TableDefined _ ->
+                    throw new IllegalArgumentException("not for a storage node: " + message);
+        }
+    }
+
+    private void define(Question asked) {
+        if (replica.isUsable()) {
+            replica.partition()
+                    .defineTable(
+                            asked.define.version(),
+                            asked.define.definition(),
+                            () -> {
+                                propagator.advance();
+                                tell(asked);
+                            });
+        }
+    }
+
+    private void tell(Question asked) {
+        List<TableId> backfilled = propagator.backfilled();
+        asked.told = backfilled;
+        if (asked.equals(question) && !asked.isAboutMoreThan(backfilled)) {
+            question = null;
+        }
+        send(
+                asked.from,
+                new TableDefined(
+                        asked.define.callId(),
+                        asked.define.group(),
+                        asked.define.version(),
+                        backfilled,
+                        replica.partition().tableCatalog().flatMap(TableCatalog::stream)));
+    }
+
+    private void endStreamShard(Address from, EndStreamShard end) {
+        if (!replica.isUsable() || !replica.group().leads()) {
+            return;
+        }
+        Partition partition = replica.partition();
+        partition.endStreamShard(
+                new StreamBounds(end.label(), end.sinceLsn(), StreamBounds.OPEN),
+                replica.group().lastLsn() + 1,
+                () ->
+                        partition
+                                .tableCatalog()
+                                .ifPresent(catalog ->
+                                        send(
+                                                from,
+                                                new TableDefined(
+                                                        end.callId(),
+                                                        end.group(),
+                                                        catalog.version(),
+                                                        propagator.backfilled(),
+                                                        catalog.stream()))));
+    }
+
+    private void take(Address from, TakeChanges take) {
+        if (!replica.isUsable()) {
+            send(
+                    from,
+                    new ChangesNotTaken(
+                            take.callId(), take.group(), take.source(), Optional.empty()));
+            return;
+        }
+        replica.partition()
+                .takeChanges(
+                        take,
+                        position ->
+                                send(
+                                        from,
+                                        position.isPresent()
+                                                ? new ChangesTaken(
+                                                        take.callId(),
+                                                        take.group(),
+                                                        take.source(),
+                                                        position.get())
+                                                : new ChangesNotTaken(
+                                                        take.callId(),
+                                                        take.group(),
+                                                        take.source(),
+                                                        replica.storage().leader())));
+    }
+
+    /**
+     * Answers a request for entries. A member that lacks them stays silent, since it may have them
+     * soon.
+     */
+    private void tellLog(Address from, AskLog ask) {
+        long toLsn = Math.min(ask.toLsn(), replica.group().committedLsn());
+        if (ask.afterLsn() < toLsn) {
+            untaken.read(
+                    from.node(),
+                    ask.index(),
+                    ask.afterLsn(),
+                    toLsn,
+                    entries -> send(from, new LogTold(ask.callId(), ask.group(), entries)));
+        }
+    }
+
+    private void list(
+            Address from,
+            IndexMessage list,
+            GroupId source,
+            Consumer<Consumer<Optional<EntriesListed>>> listing) {
+        Consumer<Optional<EntriesListed>> answer =
+                listed ->
+                        send(
+                                from,
+                                listed.isPresent()
+                                        ? listed.get()
+                                        : new ChangesNotTaken(
+                                                list.callId(),
+                                                list.group(),
+                                                source,
+                                                replica.storage().leader()));
+        if (replica.isUsable()) {
+            listing.accept(answer);
+        } else {
+            answer.accept(Optional.empty());
+        }
+    }
+
+    private void send(Address to, Message message) {
+        shard.send(to, message);
+    }
+
+    // ---- FeedHost
+
+    @Override
+    public ReplicaDescriptor partition() {
+        return replica.partition().descriptor();
+    }
+
+    @Override
+    public Optional<TableCatalog> catalog() {
+        return replica.isUsable() ? replica.partition().tableCatalog() : Optional.empty();
+    }
+
+    @Override
+    public long appliedLsn() {
+        return replica.partition().appliedLsn();
+    }
+
+    @Override
+    public long committedLsn() {
+        return replica.partition().committedLsn();
+    }
+
+    @Override
+    public boolean remembersAfter(long lsn) {
+        return lsn >= replica.group().baseLsn();
+    }
+
+    @Override
+    public LogEntry committed(long lsn) {
+        return replica.group().entry(lsn);
+    }
+
+    @Override
+    public void readBacklog(
+            TableId index, long afterLsn, long toLsn, Consumer<List<LogEntry>> then) {
+        untaken.read(shard.address().node(), index, afterLsn, toLsn, then);
+    }
+
+    @Override
+    public List<NodeId> otherMembers() {
+        return replica.group().members().stream()
+                .filter(member -> member.role() == Member.Role.STORAGE)
+                .map(Member::node)
+                .filter(node -> !node.equals(shard.address().node()))
+                .toList();
+    }
+
+    @Override
+    public boolean serves() {
+        return replica.partition().serves();
+    }
+
+    @Override
+    public void endRows() {
+        if (shard.port().featureLevel() >= FeatureLevel.RECORDS_IN_LOG) {
+            replica.partition().changeRecords(new Command.RecordsInLog());
+        }
+    }
+
+    @Override
+    public void repairs(TableId index, boolean repairs) {
+        shard.port().repairsIndex(replica.id(), index, repairs);
+    }
+
+    @Override
+    public void hastenStore() {
+        replica.storage().hastenStore(Urgency.SOON);
+    }
+
+    @Override
+    public void progressed(TableId index, long recordedBytes, long takenBytes) {
+        shard.port()
+                .indexProgressed(index, replica.descriptor().group(), recordedBytes, takenBytes);
+    }
+
+    @Override
+    public Records records() {
+        return replica.partition().records();
+    }
+
+    @Override
+    public void scan(StoreRange range, Collector collector, ScanEnd end) {
+        new PatientScan(replica.storage(), range, collector, end).read();
+    }
+
+    @Override
+    public void corrupt(byte[] key, String detail) {
+        replica.storage().corrupt(key, detail);
+    }
+
+    @Override
+    public void trim(long upToLsn, long upToBytes) {
+        replica.partition().changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
+    }
+
+    @Override
+    public void send(NodeId to, IndexMessage message) {
+        send(Address.storage(to), message);
+    }
+
+    @Override
+    public long newCallId() {
+        return shard.newCallId();
+    }
+
+    @Override
+    public long nowNanos() {
+        return shard.nowNanos();
+    }
+}

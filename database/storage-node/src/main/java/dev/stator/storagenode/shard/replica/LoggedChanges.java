@@ -1,0 +1,81 @@
+package dev.stator.storagenode.shard.replica;
+
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import dev.stator.storagenode.partition.ChangeReading;
+import dev.stator.storagenode.shard.port.ShardPort;
+import java.util.function.LongConsumer;
+
+/**
+ * What the node's change log must have of one replica.
+ *
+ * <p>Most entries have no stream record, so the change log alone cannot tell lost entries at its
+ * end from entries that it was never given. Each checkpoint in the WAL therefore says how far it
+ * reaches, and the next start makes a gap of what has gone since. This is why a replica may answer
+ * that nothing is missing between the change log's last entry and its applied LSN.
+ */
+public final class LoggedChanges {
+    private final ShardPort port;
+    private final GroupId group;
+
+    /** The last entry with a record that the replica has applied in this run, or zero. */
+    private long givenLsn;
+
+    /**
+     * The same since the replica has its present items. A replica without items follows any cut.
+     */
+    private long owedLsn;
+
+    LoggedChanges(ShardPort port, GroupId group) {
+        this.port = port;
+        this.group = group;
+    }
+
+    void given(long lsn) {
+        givenLsn = lsn;
+        owedLsn = lsn;
+    }
+
+    void itemsLost() {
+        owedLsn = 0;
+    }
+
+    /** Returns whether the change log was given entries of the group in this run of the node. */
+    public boolean hasGiven() {
+        return givenLsn > 0;
+    }
+
+    /**
+     * Returns how far the change log must reach below the base of the replica's log. A replica
+     * without items cuts its log before its last record is synced, so that counts too.
+     *
+     * @param takenLsn the last entry that was applied. A base above it begins a log replica
+     */
+    long keptUpTo(long baseLsn, long takenLsn) {
+        long durableLsn = port.healing().durableLsn(group);
+        Invariants.check(
+                baseLsn > takenLsn || owedLsn > baseLsn || owedLsn <= durableLsn,
+                "a log is cut only below the records that the change log has synced",
+                owedLsn,
+                durableLsn);
+        return port.featureLevel() < FeatureLevel.CHANGE_LOG_ENDS
+                ? 0
+                : Math.max(Math.min(durableLsn, baseLsn), givenLsn <= baseLsn ? givenLsn : 0);
+    }
+
+    /**
+     * Fills a page.
+     *
+     * @param then gets the LSN up to which entries may be missing, or zero
+     */
+    void read(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
+        long knownLsn = givenLsn;
+        port.readLog(
+                group,
+                afterLsn,
+                toLsn,
+                new ChangeCollector(page),
+                complete -> then.accept(complete == ShardPort.NOT_IN_LOG ? knownLsn : complete));
+    }
+}

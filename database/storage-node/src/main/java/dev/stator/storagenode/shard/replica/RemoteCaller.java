@@ -1,0 +1,56 @@
+package dev.stator.storagenode.shard.replica;
+
+import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Message.PartitionCall;
+import dev.stator.storagenode.partition.PartitionHost;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sender of a call that waits for a replica's answer.
+ *
+ * @param deadlineNanos a time on the shard's clock, valid only if the call has a deadline
+ * @param examined null unless the replica's caps apply to the call
+ * @param slot null unless the call is one write of a batch
+ */
+record RemoteCaller(
+        Address address,
+        long callId,
+        Waiter waiter,
+        long deadlineNanos,
+        ReplicaCaps.@Nullable Examined examined,
+        BatchAnswers.@Nullable Slot slot)
+        implements PartitionHost.Caller {
+    static RemoteCaller of(
+            Address from,
+            PartitionCall call,
+            ReplicaCaps.@Nullable Examined examined,
+            BatchAnswers.@Nullable Slot slot,
+            long nowNanos) {
+        long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
+        return new RemoteCaller(from, call.callId(), call.waiter(), deadlineNanos, examined, slot);
+    }
+
+    @Override
+    public boolean isOfBatch() {
+        return slot != null;
+    }
+
+    @Override
+    public long account() {
+        return waiter.account();
+    }
+
+    boolean hasGivenUp(long nowNanos) {
+        return waiter.hasDeadline() && nowNanos - deadlineNanos >= 0;
+    }
+
+    /** Returns the waiter with the time that it has left now. */
+    Waiter waiterAt(long nowNanos) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
+        return waiter.hasDeadline()
+                ? new Waiter(waiter.account(), (int) Math.max(1, millis))
+                : waiter;
+    }
+}

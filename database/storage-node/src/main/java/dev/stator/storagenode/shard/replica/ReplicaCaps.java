@@ -1,0 +1,108 @@
+package dev.stator.storagenode.shard.replica;
+
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.admission.PartitionBuckets;
+import dev.stator.protocol.admission.PartitionBuckets.Verdict;
+import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.messages.Message.PartitionCall;
+import dev.stator.protocol.throttling.ThrottlingMode;
+import dev.stator.storagenode.partition.Partition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the calls of clients to the caps of one replica while the cluster's throttling is on.
+ *
+ * <p>It counts only calls that this replica would serve. A router that has a stale leader or range
+ * must get the answer that corrects its route.
+ */
+final class ReplicaCaps {
+    /**
+     * A call that the buckets have examined.
+     *
+     * @param key of the item, or where the range begins
+     */
+    record Examined(
+            PartitionRequest<?> request,
+            PlacementKey key,
+            Charge least,
+            Verdict verdict,
+            boolean isEnforced) {
+        boolean isThrottled() {
+            return verdict == Verdict.THROTTLE;
+        }
+
+        boolean writes() {
+            return least.access() == Access.WRITE;
+        }
+    }
+
+    private final PartitionBuckets buckets;
+
+    ReplicaCaps(Throttling throttling, long nowNanos) {
+        this.buckets = new PartitionBuckets(throttling.setting().partitionCaps(), nowNanos);
+    }
+
+    /** Returns null for a call that no cap applies to. */
+    @Nullable Examined examine(
+            Throttling throttling, Partition partition, PartitionCall call, long nowNanos) {
+        if (!call.waiter().isClient() || call.waiter().account() == Waiter.PROBES) {
+            return null;
+        }
+        PartitionRequest<?> request = call.request();
+        Charge least = Charge.least(request);
+        PlacementKey key = keyOf(request);
+        if (least.isFree()
+                || request.isOfReplication()
+                || key == null
+                || !partition.descriptor().range().contains(key)
+                || (request.needsLeader() && !partition.serves())) {
+            return null;
+        }
+        Verdict verdict = buckets.admit(throttling, request, least, nowNanos);
+        boolean isEnforced = throttling.mode() == ThrottlingMode.PROVISIONED;
+        return new Examined(request, key, least, verdict, isEnforced);
+    }
+
+    private static @Nullable PlacementKey keyOf(PartitionRequest<?> request) {
+        return switch (request) {
+            case PartitionRequest.OnItem<?> onItem -> onItem.key();
+            case PartitionRequest.Get get -> get.key();
+            case PartitionRequest.ReadVersion read -> read.key();
+            case PartitionRequest.Range range -> range.range().from();
+            case PartitionRequest.WriteBatch _,
+                    PartitionRequest.ReadItems _,
+                    PartitionRequest.ReadChanges _,
+                    PartitionRequest.FindKeptChanges _ ->
+                    null;
+        };
+    }
+
+    /** Settles a call, counts its units as heat, and returns the answer for its router. */
+    PartitionResponse answer(Examined call, PartitionResponse response, Heat heat, long nowNanos) {
+        Charge cost = call.isThrottled() ? call.least() : Charge.of(call.request(), response);
+        if (call.isEnforced()) {
+            heat.offer(buckets.secondsOf(cost), call.writes());
+            boolean isOverCap =
+                    call.isThrottled() || buckets.debtMillis(call.least().access(), nowNanos) > 0;
+            heat.offerKey(call, buckets.secondsOf(cost), isOverCap, nowNanos);
+        }
+        if (call.verdict() == Verdict.ADMIT) {
+            buckets.settle(call.least(), cost, nowNanos);
+        }
+        if (!(response instanceof PartitionResponse.Served served)) {
+            return response;
+        }
+        int debtMillis =
+                call.isEnforced() && PartitionBuckets.isOfTransaction(call.request())
+                        ? buckets.debtMillis(call.least().access(), nowNanos)
+                        : 0;
+        return debtMillis > 0 || call.verdict() == Verdict.REPORT
+                ? new PartitionResponse.OverCap(served, debtMillis)
+                : response;
+    }
+}

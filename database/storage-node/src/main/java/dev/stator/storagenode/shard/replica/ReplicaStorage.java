@@ -1,0 +1,669 @@
+package dev.stator.storagenode.shard.replica;
+
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.clock.ClockJumps;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.PartitionState;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.partitions.SplitVerdict;
+import dev.stator.protocol.store.ChainedReads;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StorePosition;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.throttling.ThrottlingMode;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.ReplicationGroup;
+import dev.stator.storagenode.partition.ChangeReading;
+import dev.stator.storagenode.partition.Partition;
+import dev.stator.storagenode.partition.PartitionHost;
+import dev.stator.storagenode.partition.PartitionHost.Collector;
+import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
+import dev.stator.storagenode.partition.PartitionHost.Urgency;
+import dev.stator.storagenode.partition.UnappliableEntryException;
+import dev.stator.storagenode.shard.context.ShardContext;
+import dev.stator.storagenode.shard.port.ShardPort;
+import dev.stator.storagenode.shard.port.SplitLimits;
+import dev.stator.storagenode.shard.port.SpoolPort;
+import dev.stator.storagenode.vector.VectorCache;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The items of a replica. It connects the partition, which turns requests into commands and applies
+ * them, with the node's store. The storage of a log replica is void.
+ */
+public final class ReplicaStorage implements PartitionHost {
+    /** At most one undecodable value is reported in this time. */
+    private static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ShardContext shard;
+    private final ReplicaHost host;
+    private final HostedReplica replica;
+
+    /** The descriptor with the range that the partition had before any split. */
+    private final ReplicaDescriptor descriptor;
+
+    private final ReplicationGroup group;
+    private final Freshness freshness = new Freshness();
+    private Partition partition;
+
+    /** Null until a read of the stream asks to wait. */
+    private @Nullable WaitingReads waitingReads;
+
+    /** Whether the store lacks the replica's items. Only a whole snapshot or a split ends that. */
+    private boolean isVoid;
+
+    private Heat heat;
+
+    /** Null until a call arrives while throttling is on. */
+    private @Nullable ReplicaCaps caps;
+
+    private long reportAtNanos;
+
+    private final LoggedChanges changes;
+
+    /**
+     * The reason to stop the replica after the current events, or null. No entry is applied while
+     * it is set.
+     */
+    private @Nullable String defect;
+
+    /**
+     * @param replica must have its descriptor and its group already
+     */
+    ReplicaStorage(
+            ShardContext shard, ReplicaHost host, HostedReplica replica, StorePosition position) {
+        this.shard = shard;
+        this.host = host;
+        this.replica = replica;
+        this.descriptor = replica.descriptor();
+        this.group = replica.group();
+        this.changes = new LoggedChanges(shard.port(), descriptor.group());
+        this.reportAtNanos = shard.nowNanos();
+        this.heat = new Heat(descriptor, shard.nowNanos());
+        boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
+        Partition found = isWhole ? partitionAt(position) : null;
+        this.partition =
+                found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
+        this.isVoid = found == null;
+    }
+
+    /** Returns the partition at a position, or null if the stored state cannot be decoded. */
+    private @Nullable Partition partitionAt(StorePosition position) {
+        try {
+            return new Partition(
+                    descriptor,
+                    this,
+                    shard.itemCache(id()),
+                    position.appliedLsn(),
+                    position.state());
+        } catch (MalformedEncodingException e) {
+            return null;
+        }
+    }
+
+    /** Tells the group what the store holds. */
+    void start(StorePosition position) {
+        if (!isVoid) {
+            PartitionState state = PartitionState.decode(position.state());
+            holds(position.appliedLsn(), state.appliedBallot());
+            group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
+        } else {
+            if (position.appliedLsn() == 0 && !position.isVoid()) {
+                host.markVoid(id()); // An undecodable position stays: another version may read it.
+            }
+            group.loseStore();
+        }
+    }
+
+    private Configuration configuration(PartitionState state) {
+        return state.configuration().orElse(Configuration.first(descriptor.members()));
+    }
+
+    /** Records that the store has applied the log up to this entry. */
+    private void holds(long lsn, Ballot ballot) {
+        freshness.committed(lsn, ballot);
+        freshness.applied(lsn);
+    }
+
+    public LoggedChanges changes() {
+        return changes;
+    }
+
+    public boolean hasItems() {
+        return !isVoid;
+    }
+
+    public boolean isDamaged() {
+        return host.isDamaged(replica);
+    }
+
+    /** Returns whether the replica is damaged, or a salvage has yet to show if it has lost keys. */
+    public boolean mayBeDamaged() {
+        return isDamaged() || (replica.isUsable() && shard.port().storeIsBeingSalvaged());
+    }
+
+    public SplitVerdict heat() {
+        return heat.verdict(shard.port().splitLimits(), shard.nowNanos());
+    }
+
+    public long appliedLsn() {
+        return partition.appliedLsn();
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    /** Starts without items, until a snapshot is installed. */
+    void startVoid() {
+        isVoid = true;
+    }
+
+    // ---- Calls and entries
+
+    public void onCall(Address from, Message.PartitionCall call) {
+        if (call.request() instanceof PartitionRequest.WriteBatch(var writes)) {
+            BatchAnswers answers = new BatchAnswers(writes.size());
+            for (int i = 0; i < writes.size(); i++) {
+                var part =
+                        new Message.PartitionCall(
+                                call.callId(), call.group(), writes.get(i), call.waiter());
+                onCall(from, part, new BatchAnswers.Slot(answers, i));
+            }
+        } else {
+            onCall(from, call, null);
+        }
+    }
+
+    private void onCall(
+            Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
+        host.onCall();
+        shard.calls().count(call.waiter());
+        boolean waits =
+                call.request() instanceof PartitionRequest.Range
+                        && shard.port()
+                                .awaitIndex(
+                                        new TableId(descriptor.tableId()),
+                                        () -> handle(from, call, slot));
+        if (!waits) {
+            handle(from, call, slot);
+        }
+    }
+
+    private void handle(
+            Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
+        if (!replica.isUsable()) {
+            answer(
+                    RemoteCaller.of(from, call, null, slot, shard.nowNanos()),
+                    new PartitionResponse.NotHere());
+            return;
+        }
+        Throttling throttling = shard.port().throttling();
+        ReplicaCaps.Examined examined =
+                throttling.mode() == ThrottlingMode.OFF
+                        ? null
+                        : caps(throttling).examine(throttling, partition, call, shard.nowNanos());
+        RemoteCaller caller = RemoteCaller.of(from, call, examined, slot, shard.nowNanos());
+        if (examined != null && examined.isThrottled()) {
+            accessed(examined.key(), examined.writes());
+            answer(caller, PartitionResponse.Refused.THROTTLED);
+        } else if (examined != null && call.request() instanceof PartitionRequest.Write write) {
+            partition.handle(
+                    caller, write.notBlind()); // The cap is debited by the former size too.
+        } else if (call.request() instanceof PartitionRequest.ReadChanges read && read.waits()) {
+            if (waitingReads == null) {
+                waitingReads = new WaitingReads(shard, replica);
+            }
+            waitingReads.take(caller, read);
+        } else {
+            partition.handle(caller, call.request());
+        }
+    }
+
+    /** Has the reads that wait for a record look again, after the current events. */
+    void wakeReads() {
+        if (waitingReads != null) {
+            waitingReads.changed();
+        }
+    }
+
+    private ReplicaCaps caps(Throttling throttling) {
+        if (caps == null) {
+            caps = new ReplicaCaps(throttling, shard.nowNanos());
+        }
+        return caps;
+    }
+
+    /**
+     * Applies a committed entry to the partition, and gives its batch to the store.
+     *
+     * @param fitted adapts the batch to this node's store
+     */
+    public void apply(LogEntry entry, UnaryOperator<StoreBatch> fitted) {
+        if (replica.stopped() || defect != null || isVoid) {
+            return; // What follows an entry that was not applied cannot be applied either.
+        }
+        StoreBatch effects;
+        try {
+            effects = partition.apply(entry);
+        } catch (UnappliableEntryException e) {
+            shard.port().applyFailed(id(), e);
+            defect = "entry " + entry + " cannot be applied: " + e.getMessage();
+            host.onDefect(this);
+            return;
+        }
+        StoreBatch batch = fitted.apply(effects);
+        freshness.committed(entry.lsn(), entry.ballot());
+        SpoolPort spool = spool();
+        if (spool != null) { // First, so that the flush which has the batch has the entry too.
+            spool.intake().give(id(), descriptor.tableId(), entry, replica.leads());
+        }
+        shard.port().applyToStore(batch);
+        if (batch.logged().isPresent()) {
+            changes.given(entry.lsn());
+        }
+        host.onTaken(replica, entry.lsn(), batch);
+        wakeReads();
+        Urgency urgency = partition.urgency();
+        if (urgency != null) {
+            hastenStore(urgency);
+        }
+    }
+
+    /** Returns null unless the replica's table is archived. */
+    private @Nullable SpoolPort spool() {
+        return shard.spools(descriptor.tableId()) ? shard.spool() : null;
+    }
+
+    /** Runs something, perhaps at once, when the spool has the applied entries durably. */
+    public void afterSpoolFlush(Runnable then) {
+        SpoolPort spool = spool();
+        if (spool == null) {
+            then.run();
+        } else {
+            spool.flush(then);
+        }
+    }
+
+    public void onApplied(long lsn) {
+        if (!isVoid) {
+            partition.applied(lsn);
+            freshness.applied(lsn);
+            replica.indexes().advance();
+        }
+    }
+
+    /** Takes the committed LSN from a message of the current leader. */
+    void leaderSaid(GroupMessage.Accept accept) {
+        long now = shard.nowNanos();
+        freshness.leaderSaid(accept.ballot(), accept.committedLsn(), group.hearsLeader(now), now);
+    }
+
+    /**
+     * Deletes expired items.
+     *
+     * @return the time until the next item expires
+     */
+    long expireItems() {
+        return isVoid ? Long.MAX_VALUE : partition.expireItems(shard.nowNanos());
+    }
+
+    // ---- Snapshots and damage
+
+    /**
+     * Returns whether a snapshot at this LSN is useful. It is not if the replica has passed that
+     * LSN, or if the log is cut above it, since the entries in between would be missing.
+     */
+    public boolean isHelpedBy(long snapshotLsn) {
+        return !group.leads()
+                && snapshotLsn >= group.baseLsn()
+                && (isVoid || snapshotLsn > group.committedLsn());
+    }
+
+    /**
+     * Installs a snapshot that is whole and on disk.
+     *
+     * @return false if the snapshot has become useless
+     */
+    public boolean install(long lsn, byte[] encodedState) {
+        if (!group.isMadeWholeBy(lsn)) {
+            host.markVoid(id());
+            return false;
+        }
+        isVoid = false;
+        partition = new Partition(descriptor, this, shard.itemCache(id()), lsn, encodedState);
+        PartitionState state = PartitionState.decode(encodedState);
+        holds(lsn, state.appliedBallot());
+        group.onSnapshotInstalled(lsn, state.appliedBallot(), configuration(state));
+        host.joined(replica);
+        shard.wake(replica);
+        return true;
+    }
+
+    /** Stops the replica if the events just handled have found a defect. */
+    public void settleDefect() {
+        String found = defect;
+        defect = null;
+        if (found != null && !replica.stopped()) {
+            replica.stop();
+            shard.port().replicaStopped(descriptor.group(), found);
+        }
+    }
+
+    /**
+     * Turns the replica into a log replica. Its position in the store is voided too, so that its
+     * items do not count as whole after a restart.
+     */
+    public void giveUpForLog() {
+        Invariants.check(
+                isVoid || partition.committedLsn() < group.committedLsn(),
+                "a log replica gives up only items that its log cannot bring up to date",
+                partition.committedLsn(),
+                group.committedLsn());
+        host.forgetSnapshot(id());
+        loseItems();
+        host.markVoid(id());
+        shard.wake(replica);
+    }
+
+    /** Gives up the items, which the first chunk of a snapshot is about to replace. */
+    public void giveUpForSnapshot(long snapshotLsn) {
+        Invariants.check(
+                isVoid || snapshotLsn > partition.committedLsn(),
+                "items are given up only for newer ones",
+                snapshotLsn,
+                partition.committedLsn());
+        loseItems();
+    }
+
+    /**
+     * Gives up the items. The change log outlasts them, so it is told up to which LSN it is
+     * complete.
+     */
+    private void loseItems() {
+        isVoid = true;
+        host.forgetSplits(replica);
+        partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
+        changes.itemsLost();
+        partition.close();
+        wakeReads();
+        group.loseStore();
+    }
+
+    private GroupId id() {
+        return descriptor.group();
+    }
+
+    // ---- PartitionHost
+
+    @Override
+    public OptionalLong propose(byte[] command) {
+        boolean hasRoom = !CommandCodec.needsRoom(command) || !diskIsFull();
+        if (!hasRoom
+                || !shard.intake().takesProposals()
+                || !shard.logs().takes(replica, command.length)) {
+            return OptionalLong.empty();
+        }
+        OptionalLong lsn = group.propose(command);
+        if (lsn.isPresent()) {
+            host.onProposed(id(), lsn.getAsLong());
+            replica.flushLater();
+        }
+        return lsn;
+    }
+
+    @Override
+    public void flushLater() {
+        replica.flushLater();
+    }
+
+    @Override
+    public int featureLevel() {
+        return shard.port().featureLevel();
+    }
+
+    @Override
+    public void accessed(PlacementKey key, boolean writes) {
+        SplitLimits limits = shard.port().splitLimits();
+        if (heat.isWindowOver(limits, shard.nowNanos())) {
+            int level = shard.port().featureLevel();
+            host.found(
+                    heat.endWindow(
+                            limits, partition.descriptor().range(), level, shard.nowNanos()));
+        }
+        heat.count(key, writes);
+    }
+
+    /** Resets the heat after a split: the load of the whole partition says nothing about a part. */
+    public void coolDown() {
+        heat = new Heat(descriptor, shard.nowNanos());
+    }
+
+    private boolean diskIsFull() {
+        return shard.fullDisks().lacksRoom(replica.group(), shard.nowNanos());
+    }
+
+    @Override
+    public PartitionResponse notProposed() {
+        return diskIsFull() ? PartitionHost.DISK_FULL : PartitionHost.NOT_PROPOSED;
+    }
+
+    @Override
+    public void hastenStore(Urgency urgency) {
+        shard.port().hastenStore(urgency);
+    }
+
+    @Override
+    public boolean holdsLease() {
+        return group.holdsLease(shard.nowNanos());
+    }
+
+    @Override
+    public boolean servesEventually() {
+        long now = shard.nowNanos();
+        boolean upToDate =
+                group.leads()
+                        ? partition.serves()
+                        : group.exchangesWithLeader(now)
+                                && freshness.hasAllOf(group.leaderBallot());
+        if (upToDate) {
+            freshness.renew(now);
+        }
+        return freshness.within(shard.timing().eventualReadNanos(), now);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        Ballot ballot = group.leaderBallot();
+        return ballot.equals(Ballot.NONE) ? Optional.empty() : Optional.of(ballot.owner());
+    }
+
+    @Override
+    public void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged) {
+        shard.port()
+                .readStore(
+                        key,
+                        then,
+                        detail -> {
+                            damaged(detail);
+                            damaged.run();
+                        });
+    }
+
+    @Override
+    public void read(ChainedReads reads, Caller caller, Runnable then, Runnable damaged) {
+        Waiter waiter =
+                caller instanceof RemoteCaller remote
+                        ? remote.waiterAt(shard.nowNanos())
+                        : Waiter.NONE;
+        shard.port()
+                .readStore(
+                        reads,
+                        waiter,
+                        then,
+                        detail -> {
+                            damaged(detail);
+                            damaged.run();
+                        });
+    }
+
+    @Override
+    public VectorCache vectorCache() {
+        return shard.port().vectorCache();
+    }
+
+    @Override
+    public void scan(
+            byte[] from, byte @Nullable [] to, boolean forward, Collector collector, ScanEnd end) {
+        shard.port()
+                .scanStore(
+                        new ShardPort.StoreScan(
+                                new StoreRange(from, Objects.requireNonNull(to)),
+                                forward,
+                                collector,
+                                end.account()),
+                        () -> {
+                            shard.wake(replica); // A new leader may know its indexes only now.
+                            end.done();
+                        },
+                        detail -> {
+                            damaged(detail);
+                            end.damaged();
+                        });
+    }
+
+    @Override
+    public long forgottenLsn() {
+        return group.baseLsn();
+    }
+
+    @Override
+    public LogEntry remembered(long lsn) {
+        return group.entry(lsn);
+    }
+
+    @Override
+    public void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
+        changes.read(afterLsn, toLsn, page, then);
+    }
+
+    @Override
+    public long collectionBytesMax() {
+        return shard.collectionBytesMax();
+    }
+
+    @Override
+    public double load() {
+        return shard.calls().load(shard.nowNanos());
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return shard.port().wallClockMillis();
+    }
+
+    @Override
+    public @Nullable ClockJumps clockJumps() {
+        return shard.clockJumps();
+    }
+
+    @Override
+    public long maySettleMicros() {
+        SpoolPort spool = shard.spool();
+        return spool == null ? 0 : shard.wallClockMicros() - spool.settleLagMicros();
+    }
+
+    @Override
+    public boolean hasGivenUp(Caller caller) {
+        return caller instanceof RemoteCaller remote && remote.hasGivenUp(shard.nowNanos());
+    }
+
+    @Override
+    public void answer(Caller caller, PartitionResponse response) {
+        if (caller instanceof OwnCaller own) {
+            own.answered(response);
+            return;
+        }
+        if (!(caller instanceof RemoteCaller remote)) {
+            throw new IllegalArgumentException("not a caller of this replica");
+        }
+        if (response instanceof PartitionResponse.Written
+                || response instanceof PartitionResponse.Finished) {
+            replica.indexes().tellProgress();
+        }
+        PartitionResponse told =
+                !remote.waiter().hasDeadline()
+                                && response instanceof PartitionResponse.Written written
+                        ? written.withIndexes(List.of())
+                        : response;
+        shard.calls().countWork(caller.account(), response);
+        ReplicaCaps.Examined examined = remote.examined();
+        if (examined != null && caps != null) {
+            told = caps.answer(examined, told, heat, shard.nowNanos());
+        }
+        BatchAnswers.Slot slot = remote.slot();
+        PartitionResponse whole = slot == null ? told : slot.fill(told);
+        if (whole != null) {
+            shard.send(remote.address(), new Message.PartitionAnswer(remote.callId(), whole));
+        }
+    }
+
+    @Override
+    public void corrupt(byte[] key, String detail) {
+        if (shard.nowNanos() - reportAtNanos >= 0) {
+            reportAtNanos = shard.nowNanos() + REPORT_EVERY_NANOS;
+            shard.port().undecodable(id(), key, detail);
+        }
+        if (StoreKey.isRow(key)) {
+            damaged(detail); // A leader needs its group's rows, and another one may decode them.
+        }
+    }
+
+    @Override
+    public void retryLater(Runnable again) {
+        Ballot ballot = group.leaderBallot();
+        host.retryLater(() -> {
+            if (group.leads() && group.leaderBallot().equals(ballot)) {
+                again.run();
+            }
+        });
+    }
+
+    @Override
+    public void itemExpired() {
+        shard.port().itemExpired(new TableId(descriptor.tableId()));
+    }
+
+    @Override
+    public void evaluationFailed(Throwable cause) {
+        shard.port().evaluationFailed(descriptor.group(), cause);
+    }
+
+    /** Reports that a read has met damage, which starts a repair. */
+    public void damaged(String detail) {
+        host.damaged(replica, detail);
+    }
+}

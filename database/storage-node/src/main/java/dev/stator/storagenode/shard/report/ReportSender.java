@@ -1,0 +1,281 @@
+package dev.stator.storagenode.shard.report;
+
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.MetadataMessage.ContentsCounted;
+import dev.stator.protocol.messages.MetadataMessage.GroupContents;
+import dev.stator.protocol.messages.MetadataMessage.GroupProgress;
+import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
+import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
+import dev.stator.protocol.messages.MetadataMessage.ProgressTold;
+import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
+import dev.stator.protocol.messages.MetadataMessage.PushSplits;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a shard's reports. A repeated report has a bounded number of receivers, so all of them
+ * together grow with the nodes and not with their square.
+ *
+ * <pre>
+ * a changed route      every MemDS; the auto-admins of the system group's members, and of the group's
+ * a slice, each second the auto-admins of the system group's members; a few MemDS nodes in turn
+ * the system's route   every auto-admin, each second; each passes it on to the shards of its node
+ * all routes           one node that has started, is back, or has joined the system group
+ * </pre>
+ *
+ * Only the shard's thread uses this class.
+ */
+public final class ReportSender {
+    /** How many MemDS nodes get a slice. The others copy missed leaders from these. */
+    static final int MEMDS_NODES_MAX = 8;
+
+    /** The system group begins on the first so many storage nodes. */
+    private static final int FOUNDERS = 3;
+
+    /** A node gets all routes in at most so many parts, one a second. */
+    private static final int PARTS_MAX = 10;
+
+    /** What a shard knows of the groups that it leads, besides their routes. */
+    public interface Source {
+        Optional<MadeSplit> lastSplit(GroupId group);
+
+        SequencedMap<NodeId, Long> missingEntries(GroupId group);
+
+        Optional<GroupContents> contents(GroupId group);
+    }
+
+    private final NodeId self;
+    private final BiConsumer<Address, Message> send;
+    private final RouteReporter routes = new RouteReporter();
+
+    /** The nodes that are being sent all routes, and the last group that each has got. */
+    private final NavigableMap<NodeId, GroupId> catchingUp = new TreeMap<>();
+
+    private List<NodeId> nodes;
+    private List<NodeId> memDsNodes;
+    private List<NodeId> storageNodes;
+
+    /** The nodes whose auto-admins lead, or may lead next. */
+    private List<NodeId> admins;
+
+    private @Nullable GroupRoute system;
+    private boolean hasNewcomer;
+    private long memDsTurn;
+    private long adminTurn;
+
+    public ReportSender(NodeId self, List<NodeId> founders, BiConsumer<Address, Message> send) {
+        this.self = self;
+        this.send = send;
+        this.nodes = founders;
+        this.memDsNodes = founders;
+        this.storageNodes = founders;
+        this.admins = founders.stream().limit(FOUNDERS).toList();
+        this.memDsTurn = self.hashCode();
+        this.adminTurn = self.hashCode();
+    }
+
+    /** Returns the record of which groups the shard leads and which replicas it has. */
+    public RouteReporter routes() {
+        return routes;
+    }
+
+    /** Takes the cluster's new list of nodes. */
+    public void become(List<ClusterNode> present) {
+        nodes = ids(present);
+        memDsNodes = ids(NodeList.with(NodeRole.MEMDS, present));
+        storageNodes = ids(NodeList.with(NodeRole.STORAGE, present));
+        catchingUp.keySet().retainAll(nodes);
+        routes.shareWith(storageNodes.size());
+        chooseAdmins();
+    }
+
+    private static List<NodeId> ids(List<ClusterNode> nodes) {
+        return nodes.stream().map(ClusterNode::node).toList();
+    }
+
+    /** Takes the route of the system group from this node's auto-admin. */
+    public void follow(GroupRoute route) {
+        if (!route.equals(system)) {
+            system = route;
+            chooseAdmins();
+        }
+    }
+
+    /** A node with only the role log never leads. A node that is not listed yet may. */
+    private void chooseAdmins() {
+        List<NodeId> before = admins;
+        admins =
+                system == null
+                        ? storageNodes.stream().limit(FOUNDERS).toList()
+                        : nodesOf(system)
+                                .filter(node ->
+                                        storageNodes.contains(node) || !nodes.contains(node))
+                                .toList();
+        admins.stream().filter(node -> !before.contains(node)).forEach(this::catchUp);
+    }
+
+    private static Stream<NodeId> nodesOf(GroupRoute route) {
+        return Stream.concat(route.members().stream().map(Member::node), Stream.of(route.leader()))
+                .distinct();
+    }
+
+    /** Begins to send a node all routes that concern it, since it may know none. */
+    public void catchUp(NodeId node) {
+        catchingUp.put(node, RouteReporter.START);
+        hasNewcomer = true;
+    }
+
+    public boolean hasNews() {
+        return hasNewcomer || routes.hasNews();
+    }
+
+    /** Sends routes that have changed, and the first part to each node that is to catch up. */
+    public void tellNews(Source source) {
+        routes.takeNews()
+                .ifPresent(news -> {
+                    tellMemDs(memDsNodes, news, source);
+                    tellAdmins(news);
+                    tellMembers(news);
+                });
+        if (hasNewcomer) {
+            hasNewcomer = false;
+            new TreeMap<>(catchingUp)
+                    .forEach((node, after) -> {
+                        if (after.equals(RouteReporter.START)) {
+                            tellPart(node, after, source);
+                        }
+                    });
+        }
+    }
+
+    /** A member logs and counts what has changed when it leads next, so it needs the last route. */
+    private void tellMembers(PushRoutes news) {
+        Map<NodeId, List<GroupRoute>> byNode = new TreeMap<>();
+        for (GroupRoute route : news.routes()) {
+            (route.group().equals(GroupId.SYSTEM) ? nodes.stream() : nodesOf(route))
+                    .filter(node -> !admins.contains(node))
+                    .forEach(node ->
+                            byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(route));
+        }
+        byNode.forEach((node, own) -> send.accept(Address.admin(node), new PushRoutes(own)));
+    }
+
+    private void tellPart(NodeId node, GroupId after, Source source) {
+        int size = Math.max(RouteReporter.NEWS_GROUPS, routes.ledCount() / PARTS_MAX + 1);
+        List<GroupRoute> part = routes.routesAfter(after, size);
+        if (part.size() < size) {
+            catchingUp.remove(node);
+        } else {
+            catchingUp.put(node, part.getLast().group());
+        }
+        if (!part.isEmpty() && memDsNodes.contains(node)) {
+            tellMemDs(List.of(node), new PushRoutes(part), source);
+        }
+        boolean isAdmin = admins.contains(node);
+        List<GroupRoute> told =
+                part.stream()
+                        .filter(route ->
+                                isAdmin
+                                        || route.group().equals(GroupId.SYSTEM)
+                                        || route.hasMember(node))
+                        .toList();
+        if (!told.isEmpty()) {
+            send.accept(Address.admin(node), new PushRoutes(told));
+            if (isAdmin) {
+                send.accept(Address.admin(node), counted(told, source));
+            }
+        }
+    }
+
+    private static ContentsCounted counted(List<GroupRoute> told, Source source) {
+        return new ContentsCounted(
+                told.stream().flatMap(route -> source.contents(route.group()).stream()).toList());
+    }
+
+    /** Sends what is repeated each second, and returns the routes of the slice. */
+    public List<GroupRoute> tellSlice(Source source) {
+        if (routes.beginsPass()) {
+            memDsTurn += MEMDS_NODES_MAX;
+        }
+        PushRoutes slice = routes.nextRoutes();
+        tellMemDs(inTurn(memDsNodes, memDsTurn, MEMDS_NODES_MAX), slice, source);
+        tellAdmins(slice);
+        tellAdmins(
+                new ProgressTold(
+                        slice.routes().stream()
+                                .map(route ->
+                                        new GroupProgress(
+                                                route.group(),
+                                                route.ballotRound(),
+                                                source.missingEntries(route.group())))
+                                .toList()));
+        tellAdmins(counted(slice.routes(), source));
+        tellReplicas();
+        routes.find(GroupId.SYSTEM).ifPresent(route -> tell(nodes, new PushRoutes(List.of(route))));
+        new TreeMap<>(catchingUp).forEach((node, after) -> tellPart(node, after, source));
+        return slice.routes();
+    }
+
+    /**
+     * This node's auto-admin answers with the system's route. A removed node gets that route no
+     * more, so the other nodes take turns too, until the leader hears it and tells it of its
+     * removal.
+     */
+    private void tellReplicas() {
+        Set<NodeId> receivers = new LinkedHashSet<>(admins);
+        receivers.add(self);
+        receivers.addAll(inTurn(storageNodes, adminTurn++, 1));
+        tell(receivers, routes.nextReplicas());
+    }
+
+    private static List<NodeId> inTurn(List<NodeId> all, long turn, int count) {
+        return all.size() <= count
+                ? all
+                : IntStream.range(0, count)
+                        .mapToObj(i -> all.get(Math.floorMod(turn + i, all.size())))
+                        .toList();
+    }
+
+    /** Sends splits before routes, because MemDS takes a route only for a group that it knows. */
+    private void tellMemDs(List<NodeId> receivers, PushRoutes told, Source source) {
+        PushSplits made =
+                new PushSplits(
+                        told.routes().stream()
+                                .flatMap(route -> source.lastSplit(route.group()).stream())
+                                .toList());
+        for (NodeId node : receivers) {
+            if (!made.splits().isEmpty()) {
+                send.accept(Address.memDs(node), made);
+            }
+            send.accept(Address.memDs(node), told);
+        }
+    }
+
+    /** Sends a report to the auto-admins that lead, or may lead next. */
+    public void tellAdmins(Message report) {
+        tell(admins, report);
+    }
+
+    private void tell(Collection<NodeId> receivers, Message report) {
+        receivers.forEach(node -> send.accept(Address.admin(node), report));
+    }
+}

@@ -1,0 +1,145 @@
+package dev.stator.storagenode.shard.report;
+
+import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
+import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
+import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Tracks what a shard reports about its groups: which it leads, and which replicas it has. A change
+ * is sent at once and is not acknowledged. One slice of everything is sent each second, which
+ * repairs lost messages at a constant cost. Only the shard's thread uses this class.
+ */
+public final class RouteReporter {
+    /** The most groups in one message of changes: about 50 KB on the wire. */
+    static final int NEWS_GROUPS = 512;
+
+    /**
+     * The groups in one slice. At one slice a second, 10,000 groups take less than three minutes. A
+     * receiver forgets a group that it has not heard of for five.
+     */
+    static final int SLICE_GROUPS = 64;
+
+    /** Many nodes send smaller slices, so that a receiver gets about so many groups a second. */
+    private static final int RECEIVED_GROUPS = 2_048;
+
+    /** The most slices that cover all groups. With more groups the slices grow. */
+    private static final int SLICES_MAX = 180;
+
+    static final GroupId START = new GroupId(0);
+
+    private final TreeMap<GroupId, GroupRoute> led = new TreeMap<>();
+    private final TreeSet<GroupId> held = new TreeSet<>();
+    private final TreeMap<GroupId, GroupRoute> news = new TreeMap<>();
+    private GroupId routesTold = START;
+    private GroupId replicasTold = START;
+    private int sliceGroupsMin = SLICE_GROUPS;
+
+    /** Records that this node leads the group, or that the group's members have changed. */
+    public void leads(GroupRoute route) {
+        GroupRoute before = led.put(route.group(), route);
+        if (!route.equals(before)) {
+            news.put(route.group(), route);
+        }
+    }
+
+    /** Records that this node has stopped leading the group. The next leader reports the change. */
+    public void leadsNoMore(GroupId group) {
+        led.remove(group);
+        news.remove(group);
+    }
+
+    /** Records that this node has a replica of the group. */
+    public void holds(GroupId group) {
+        held.add(group);
+    }
+
+    /** Records that this node has dropped its replica of the group. */
+    public void holdsNoMore(GroupId group) {
+        held.remove(group);
+        leadsNoMore(group);
+    }
+
+    public Optional<GroupRoute> find(GroupId group) {
+        return Optional.ofNullable(led.get(group));
+    }
+
+    int ledCount() {
+        return led.size();
+    }
+
+    /** Returns whether the next slice of routes begins with the first group. */
+    boolean beginsPass() {
+        return routesTold.equals(START);
+    }
+
+    /** Reports a group again after a split, if this node leads it. */
+    public void tellAgain(GroupId group) {
+        GroupRoute route = led.get(group);
+        if (route != null) {
+            news.put(group, route);
+        }
+    }
+
+    boolean hasNews() {
+        return !news.isEmpty();
+    }
+
+    void shareWith(int nodes) {
+        sliceGroupsMin = Math.min(SLICE_GROUPS, RECEIVED_GROUPS / Math.max(1, nodes));
+    }
+
+    private int sliceGroups(int all) {
+        return Math.max(sliceGroupsMin, all / SLICES_MAX + 1);
+    }
+
+    /** Returns the routes that have changed since the last call, if any. */
+    Optional<PushRoutes> takeNews() {
+        if (news.isEmpty()) {
+            return Optional.empty();
+        }
+        List<GroupRoute> routes = new ArrayList<>();
+        while (!news.isEmpty() && routes.size() < NEWS_GROUPS) {
+            routes.add(news.pollFirstEntry().getValue());
+        }
+        return Optional.of(new PushRoutes(routes));
+    }
+
+    /** Returns the next slice of the groups that this node leads. */
+    PushRoutes nextRoutes() {
+        int size = sliceGroups(led.size());
+        List<GroupRoute> routes = routesAfter(routesTold, size);
+        routesTold = routes.size() < size ? START : routes.getLast().group();
+        return new PushRoutes(routes);
+    }
+
+    List<GroupRoute> routesAfter(GroupId after, int size) {
+        List<GroupRoute> routes = new ArrayList<>();
+        for (GroupRoute route : led.tailMap(after, false).values()) {
+            if (routes.size() == size) {
+                break;
+            }
+            routes.add(route);
+        }
+        return routes;
+    }
+
+    /** Returns the next slice of the replicas that this node has. */
+    ReplicasHeld nextReplicas() {
+        int size = sliceGroups(held.size());
+        List<GroupId> groups = new ArrayList<>();
+        for (GroupId group : held.tailSet(replicasTold, false)) {
+            if (groups.size() == size) {
+                break;
+            }
+            groups.add(group);
+        }
+        replicasTold = groups.size() < size ? START : groups.getLast();
+        return new ReplicasHeld(groups);
+    }
+}

@@ -1,0 +1,236 @@
+package dev.stator.storagenode.shard.scrub;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.protocol.scrub.ScrubFinding;
+import dev.stator.protocol.scrub.ScrubFinding.Kind;
+import dev.stator.protocol.scrub.ScrubMessage.Digest;
+import dev.stator.protocol.scrub.ScrubPass;
+import dev.stator.protocol.scrub.ScrubPass.Archive;
+import dev.stator.protocol.scrub.ScrubState;
+import dev.stator.storagenode.shard.port.ArchiveCopy.Outcome;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the items of one partition with the archive's copy, during one pass.
+ *
+ * <p>The archive lags behind the log. So a step whose replicas agree leaves a <em>claim</em>: its
+ * range, its LSN and the digest of the items. The pass goes on, and the claims are checked in order
+ * as the archive reaches their LSNs. A claim that fails sends the cursor back for a
+ * <em>recheck</em> of its range. Steps of a recheck, and steps whose replicas differ, wait for the
+ * archive and compare each row.
+ */
+final class ArchiveComparison {
+    /** A pass pauses with this many unchecked claims. A new leader repeats their ranges. */
+    static final int CLAIMS_MAX = 128;
+
+    /** How often a pass goes back because a base has replaced the copy that its claims need. */
+    private static final int RETURNS_MAX = 2;
+
+    private record Claim(Step step, Bytes from, Bytes to, KeyRange items, Digest digest) {}
+
+    /** The range of a failed claim, and the key at which the pass goes on afterwards. */
+    private record Recheck(Bytes from, Bytes to, Bytes resumeAt) {}
+
+    private final Witness witness;
+    private final Progress progress;
+    private final Deque<Claim> claims = new ArrayDeque<>();
+
+    /** The question about the first claim. */
+    private @Nullable ArchiveQuestion checking;
+
+    /** Whether the first claim has failed or was superseded, which the next step takes up. */
+    private boolean isBlocked;
+
+    private @Nullable Recheck recheck;
+    private boolean recheckHasFound;
+    private int returns;
+
+    /** The last step at which the archive differed from replicas that agreed. */
+    private @Nullable Step contradicting;
+
+    ArchiveComparison(Witness witness, Progress progress) {
+        this.witness = witness;
+        this.progress = progress;
+    }
+
+    private Archive coverage() {
+        return progress.pass().coverage().archive();
+    }
+
+    /** Returns whether the archive still takes part in this pass. */
+    private boolean takesPart() {
+        return coverage() == Archive.COMPARED;
+    }
+
+    /** Returns whether the archive may have a copy that this pass cannot ask. */
+    boolean isAway() {
+        return coverage() == Archive.AWAY;
+    }
+
+    /** Notes the digest of the items on which the replicas have agreed. */
+    void claim(Step step, Bytes from, Bytes to, Digest digest) {
+        if (takesPart()) {
+            step.items(from, to)
+                    .ifPresent(items -> claims.add(new Claim(step, from, to, items, digest)));
+        }
+    }
+
+    /** Returns the state of the pass as far as it is checked, from which a new leader goes on. */
+    ScrubState checkedState() {
+        if (recheck == null && claims.isEmpty()) {
+            return progress.state();
+        }
+        Bytes from = recheck != null ? recheck.from() : claims.element().from();
+        long uncheckedBytes = claims.stream().mapToLong(claim -> claim.digest().bytes()).sum();
+        return progress.state()
+                .with(progress.pass().at(new ScrubPass.Cursor(0, from), -uncheckedBytes));
+    }
+
+    boolean hasClaims() {
+        return !claims.isEmpty();
+    }
+
+    /** Returns whether the next step must wait for the archive. */
+    boolean holdsBack() {
+        return !isBlocked
+                && !claims.isEmpty()
+                && recheck == null
+                && (claims.size() >= CLAIMS_MAX || progress.cursor().key().equals(Digester.END));
+    }
+
+    /** Checks the claims that the archive has reached. */
+    void checkClaims() {
+        while (!claims.isEmpty() && !isBlocked && recheck == null) {
+            Claim first = claims.element();
+            if (checking == null) {
+                checking = witness.ask(first.step(), first.items(), false);
+            }
+            ArchiveQuestion question = checking;
+            if (!witness.advance(question, progress.pass().isWanted())) {
+                return;
+            }
+            if (question.digest()
+                    .filter(its -> its.ofItems().equals(first.digest().ofItems()))
+                    .isPresent()) {
+                claims.remove();
+                checking = null;
+            } else if (question.digest().isPresent()
+                    || (question.outcome() == Outcome.SUPERSEDED && returns++ < RETURNS_MAX)) {
+                isBlocked = true;
+            } else {
+                leaveOut(question.outcome());
+            }
+        }
+    }
+
+    private void leaveOut(Outcome outcome) {
+        Archive reason =
+                switch (outcome) {
+                    case NOT_ARCHIVED -> Archive.NONE;
+                    case GAP, SUPERSEDED -> Archive.GAP;
+                    case DAMAGED -> Archive.DAMAGED;
+                    case READ, BEHIND, AWAY -> Archive.AWAY;
+                };
+        progress.cover(progress.pass().coverage().with(reason));
+        if (isBlocked && Objects.requireNonNull(checking).digest().isPresent()) {
+            contradict(claims.element().step(), 0, claims.element().from());
+        }
+        claims.clear();
+        checking = null;
+        isBlocked = false;
+    }
+
+    /** Moves the cursor to or from a recheck. It is called between steps. */
+    void steerCursor() {
+        Bytes cursor = progress.cursor().key();
+        if (recheck != null && (cursor.compareTo(recheck.to()) >= 0 || !takesPart())) {
+            if (!recheckHasFound) {
+                // The rows have been written since, or the archive does not answer any more.
+                progress.find(Kind.ARCHIVE, Optional.empty(), 0, recheck.from());
+            }
+            moveTo(recheck.resumeAt());
+            recheck = null;
+        } else if (isBlocked) {
+            Claim first = claims.remove();
+            if (Objects.requireNonNull(checking).digest().isPresent()) {
+                recheck = new Recheck(first.from(), first.to(), cursor);
+                recheckHasFound = false;
+            } else {
+                claims.clear();
+            }
+            moveTo(first.from());
+            checking = null;
+            isBlocked = false;
+        }
+    }
+
+    private void moveTo(Bytes key) {
+        progress.moveTo(new ScrubPass.Cursor(0, key));
+    }
+
+    /** Returns the end of the range that is being rechecked. */
+    Optional<Bytes> recheckedTo() {
+        return Optional.ofNullable(recheck).map(Recheck::to);
+    }
+
+    /**
+     * Asks for each row of a range. Returns empty if the archive has no say there. One that had a
+     * gap or damage earlier in the pass may have this range.
+     */
+    Optional<ArchiveQuestion> askForRows(Step step, Bytes from, Bytes to) {
+        return step.items(from, to)
+                .filter(_ -> coverage() != Archive.NONE && !isAway())
+                .map(items -> witness.ask(step, items, true));
+    }
+
+    /** Goes on with a question of {@link #askForRows}, and returns whether it is over. */
+    boolean advance(ArchiveQuestion question) {
+        return witness.advance(question, true);
+    }
+
+    /**
+     * Takes such a question once it is over. Returns false if the step is to be repeated, because
+     * the archive has a copy only at later LSNs.
+     */
+    boolean conclude(ArchiveQuestion question) {
+        if (question.outcome() == Outcome.SUPERSEDED) {
+            if (returns++ < RETURNS_MAX) {
+                return false;
+            }
+            leaveOut(Outcome.BEHIND);
+        } else if (question.digest().isEmpty()) {
+            leaveOut(question.outcome());
+        }
+        return true;
+    }
+
+    /** Records that the archive differs in some rows from all replicas that were compared. */
+    void contradict(Step step, long rows, Bytes key) {
+        progress.find(Kind.ARCHIVE, Optional.empty(), rows, key);
+        recheckHasFound = true;
+        contradicting = step;
+    }
+
+    /**
+     * Asks for a base if the archive alone is wrong. It is called once all ranges are compared: a
+     * base would also replace the archive's copy of rows that the replicas have not settled.
+     */
+    void finish() {
+        ScrubPass pass = progress.pass();
+        List<ScrubFinding> findings = progress.state().findings();
+        if (contradicting != null
+                && pass.coverage().missed().isEmpty()
+                && findings.stream()
+                        .filter(finding -> finding.pass() == pass.number())
+                        .noneMatch(finding -> finding.kind().leavesRowsDifferent())) {
+            witness.contradict(contradicting);
+        }
+        contradicting = null;
+    }
+}

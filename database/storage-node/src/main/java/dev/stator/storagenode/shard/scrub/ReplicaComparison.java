@@ -1,0 +1,326 @@
+package dev.stator.storagenode.shard.scrub;
+
+import dev.stator.model.Bytes;
+import dev.stator.protocol.format.StoreKey;
+import dev.stator.protocol.scrub.ScrubFinding.Kind;
+import dev.stator.protocol.scrub.ScrubMessage;
+import dev.stator.protocol.scrub.ScrubMessage.Digest;
+import dev.stator.protocol.scrub.ScrubMessage.DigestFound;
+import dev.stator.protocol.scrub.ScrubMessage.DigestWanted;
+import dev.stator.protocol.scrub.ScrubMessage.HealEnded;
+import dev.stator.protocol.scrub.ScrubMessage.HealWanted;
+import dev.stator.protocol.scrub.ScrubMessage.NoDigest;
+import dev.stator.protocol.scrub.ScrubPass;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.storagenode.shard.context.ShardContext;
+import dev.stator.storagenode.shard.replica.HostedReplica;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the replicas of one partition, one range in each step.
+ *
+ * <pre>
+ *  the entry is ──► digests of ──differ──► digests of ──one copy is wrong──► heal it
+ *  committed        the range              each row                          (the next step
+ *                       │ equal                │ nothing to heal              compares again)
+ *                       └──────► the cursor moves on ◄┘
+ * </pre>
+ *
+ * Where there is an archive, it lists each row too, see {@link ArchiveComparison}. The leader's own
+ * replica is asked like any other. If it is the wrong one it hands over, and the next leader heals
+ * it.
+ */
+final class ReplicaComparison {
+    /** The most steps at one cursor that wait for a missing member, or try to heal one. */
+    static final int ATTEMPTS_MAX = 4;
+
+    private static final int DIGEST_LEASES = 5;
+
+    /** A healing waits for a file of evidence and for a flush of the store. */
+    private static final int HEAL_LEASES = 30;
+
+    private final ShardContext shard;
+    private final HostedReplica replica;
+    private final Progress progress;
+    private final ArchiveComparison archive;
+
+    /** The members that this pass asks no more, because they did not answer in time. */
+    private final Set<NodeId> lagging = new TreeSet<>();
+
+    /** The members that this pass has tried to heal in vain. */
+    private final Set<NodeId> unhealable = new TreeSet<>();
+
+    private Step step;
+    private List<NodeId> members = List.of();
+    private List<NodeId> asked = List.of();
+    private @Nullable Poll poll;
+    private Consumer<Poll> afterPoll = _ -> {};
+    private @Nullable ArchiveQuestion question;
+    private Consumer<Optional<Digest>> afterQuestion = _ -> {};
+
+    ReplicaComparison(
+            ShardContext shard,
+            HostedReplica replica,
+            Progress progress,
+            ArchiveComparison archive) {
+        this.shard = shard;
+        this.replica = replica;
+        this.progress = progress;
+        this.archive = archive;
+        this.step = new Step(replica.partition().descriptor(), 0, 0, 0);
+    }
+
+    /** Begins a step whose entry is committed. */
+    void begin(Step logged) {
+        step = logged;
+        List<Member> all = replica.group().configuration().all();
+        members = all.stream().map(Member::node).distinct().toList();
+        asked =
+                all.stream()
+                        .filter(member -> member.role() != Member.Role.LOG)
+                        .map(Member::node)
+                        .distinct()
+                        .filter(node -> !lagging.contains(node))
+                        .filter(node ->
+                                isSelf(node) || shard.leases().hears(node, shard.nowNanos()))
+                        .toList();
+        askForDigests(asked, archive.recheckedTo().isPresent());
+    }
+
+    private boolean isSelf(NodeId node) {
+        return node.equals(shard.address().node());
+    }
+
+    /** Returns whether the step is over. */
+    boolean advance() {
+        while (true) {
+            if (poll != null && poll.advance()) {
+                Poll over = poll;
+                poll = null;
+                afterPoll.accept(over);
+            } else if (question != null && archive.advance(question)) {
+                ArchiveQuestion over = question;
+                question = null;
+                if (archive.conclude(over)) {
+                    afterQuestion.accept(over.digest());
+                }
+            } else {
+                return poll == null && question == null;
+            }
+        }
+    }
+
+    void onAnswer(NodeId member, ScrubMessage answer) {
+        if (poll != null) {
+            poll.take(member, answer);
+        }
+    }
+
+    private void ask(
+            Collection<NodeId> some, ScrubMessage wanted, int leases, Consumer<Poll> then) {
+        poll = new Poll(shard, wanted, some, leases * shard.timing().leaseNanos());
+        afterPoll = then;
+    }
+
+    private void askForDigests(Collection<NodeId> some, boolean ofEachRow) {
+        DigestWanted wanted =
+                new DigestWanted(
+                        replica.id(),
+                        step.lsn(),
+                        progress.cursor().key(),
+                        step.bytesMax(),
+                        ofEachRow);
+        ask(some, wanted, DIGEST_LEASES, over -> compare(over, ofEachRow));
+    }
+
+    private void compare(Poll over, boolean ofEachRow) {
+        SortedMap<NodeId, Digest> copies = digests(over);
+        List<NodeId> missed = members.stream().filter(node -> !copies.containsKey(node)).toList();
+        ScrubPass.Coverage coverage = progress.pass().coverage();
+        boolean mayCome =
+                missed.stream()
+                        .anyMatch(
+                                node -> asked.contains(node) && !coverage.missed().contains(node));
+        if (mayCome && progress.attempt() < ATTEMPTS_MAX) {
+            progress.pause();
+            return;
+        }
+        lagging.addAll(over.silent());
+        progress.cover(coverage.withRange(copies.keySet(), missed));
+        Difference.at(
+                        Bytes.EMPTY,
+                        copies.keySet(),
+                        node -> Objects.requireNonNull(copies.get(node)).ofState())
+                .ifPresent(state ->
+                        progress.find(
+                                Kind.STATE,
+                                state.dissenting().stream().findFirst(),
+                                0,
+                                state.key()));
+        Bytes to =
+                copies.values().stream()
+                        .map(Digest::to)
+                        .min(Comparator.naturalOrder())
+                        .orElse(Digester.END);
+        if (ofEachRow) {
+            narrow(copies, lower(to, archive.recheckedTo()));
+        } else if (differ(copies, Digest::ofItems) || differ(copies, Digest::ofOthers)) {
+            askForDigests(copies.keySet(), true);
+        } else {
+            copies.values().stream()
+                    .findFirst()
+                    .ifPresent(all -> archive.claim(step, progress.cursor().key(), to, all));
+            moveTo(to);
+        }
+    }
+
+    private static boolean differ(SortedMap<NodeId, Digest> copies, Function<Digest, Bytes> part) {
+        return copies.values().stream().map(part).distinct().count() > 1;
+    }
+
+    private static Bytes lower(Bytes key, Optional<Bytes> other) {
+        return other.filter(it -> it.compareTo(key) < 0).orElse(key);
+    }
+
+    /** Compares the rows that the replicas have listed, once the archive has listed its own. */
+    private void narrow(SortedMap<NodeId, Digest> copies, Bytes listedTo) {
+        afterQuestion =
+                archived -> {
+                    Bytes to = lower(listedTo, archived.map(Digest::to));
+                    List<Difference> differences = Difference.among(copies, archived, to);
+                    settle(
+                            archived.isEmpty() && archive.isAway()
+                                    ? differences.stream().map(Difference::unconfirmed).toList()
+                                    : differences,
+                            to);
+                };
+        question = archive.askForRows(step, progress.cursor().key(), listedTo).orElse(null);
+        if (question == null) {
+            afterQuestion.accept(Optional.empty());
+        }
+    }
+
+    private SortedMap<NodeId, Digest> digests(Poll over) {
+        SortedMap<NodeId, Digest> copies = new TreeMap<>();
+        over.answers()
+                .forEach((node, answer) -> {
+                    if (answer instanceof DigestFound found) {
+                        copies.put(node, found.digest());
+                    } else if (answer instanceof NoDigest none && none.isUnreadable()) {
+                        progress.find(
+                                Kind.UNREADABLE, Optional.of(node), 0, progress.cursor().key());
+                    }
+                });
+        progress.read(copies.values().stream().mapToLong(Digest::bytes).max().orElse(0));
+        return copies;
+    }
+
+    private void moveTo(Bytes key) {
+        progress.moveTo(new ScrubPass.Cursor(0, key));
+    }
+
+    /** Records the differences up to the first one that can be healed, where the cursor stops. */
+    private void settle(List<Difference> differences, Bytes to) {
+        for (int i = 0; i < differences.size(); i++) {
+            Difference difference = differences.get(i);
+            Optional<NodeId> wrong =
+                    difference.wrong().stream()
+                            .filter(node -> !unhealable.contains(node))
+                            .min(Comparator.comparing(this::isSelf));
+            if (wrong.isPresent()) {
+                moveTo(difference.key());
+                heal(wrong.get(), differences.subList(i, differences.size()));
+                return;
+            }
+            report(difference);
+        }
+        moveTo(to);
+    }
+
+    private void report(Difference difference) {
+        Kind kind = difference.kind() == Kind.WRONG ? Kind.UNHEALED : difference.kind();
+        if (kind == Kind.ARCHIVE) {
+            archive.contradict(step, 1, difference.key());
+        } else if (difference.dissenting().isEmpty()) {
+            progress.find(kind, Optional.empty(), 1, difference.key());
+        }
+        difference
+                .dissenting()
+                .forEach(node -> progress.find(kind, Optional.of(node), 1, difference.key()));
+    }
+
+    private void heal(NodeId wrong, List<Difference> differences) {
+        Bytes first = differences.getFirst().key();
+        progress.find(Kind.WRONG, Optional.of(wrong), 0, first);
+        int attempt = progress.attempt();
+        if (attempt > ATTEMPTS_MAX) {
+            unhealable.add(wrong);
+        } else if (!isSelf(wrong)) {
+            HealWanted wanted = healing(wrong, differences);
+            ask(
+                    List.of(wrong),
+                    wanted,
+                    HEAL_LEASES,
+                    over -> {
+                        if (over.answers().get(wrong) instanceof HealEnded ended
+                                && ended.isHealed()) {
+                            progress.find(
+                                    Kind.WRONG, Optional.of(wrong), wanted.keys().size(), first);
+                        } else {
+                            progress.pause();
+                        }
+                    });
+        } else if (attempt > 1) {
+            // The first attempt only lets the next entry log the finding.
+            progress.pause();
+            if (replica.group().hasSuccessor(shard.nowNanos())) {
+                replica.handOver(shard.nowNanos());
+            }
+        }
+    }
+
+    /**
+     * Returns the order for one range, which begins at the first difference. It ends before a key
+     * at which the source is not among the agreeing copies, and before keys of other groups.
+     */
+    private HealWanted healing(NodeId wrong, List<Difference> differences) {
+        Difference first = differences.getFirst();
+        NodeId source = first.agreeing().getFirst();
+        List<StoreRange> own =
+                StoreKey.allOf(replica.partition().descriptor()).stream()
+                        .filter(range -> range.contains(first.key().unsafeArray()))
+                        .toList();
+        List<Difference> healed =
+                differences.stream()
+                        .takeWhile(each ->
+                                each.agreeing().contains(source)
+                                        && own.stream()
+                                                .anyMatch(range ->
+                                                        range.contains(each.key().unsafeArray())))
+                        .filter(each -> each.wrong().contains(wrong))
+                        .toList();
+        for (Difference each : healed) {
+            Invariants.check(
+                    each.agreeing().size() >= 2 && !each.agreeing().contains(wrong),
+                    "a row is healed only if two other replicas agree on it",
+                    wrong,
+                    each.agreeing());
+        }
+        List<Bytes> keys = healed.stream().map(Difference::key).toList();
+        return new HealWanted(replica.id(), step.lsn(), source, keys);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Compares the replicas of each partition with each other, and heals the one that differs from two
+ * others.
+ */
+@NullMarked
+package dev.stator.storagenode.shard.scrub;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,99 @@
+package dev.stator.storagenode.shard.snapshot;
+
+import dev.stator.protocol.messages.SnapshotMessage;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import dev.stator.storagenode.shard.context.ShardContext;
+import dev.stator.storagenode.shard.replica.HostedReplica;
+import dev.stator.storagenode.shard.split.SplitApplier;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The snapshots that a shard sends. */
+public final class SnapshotSender {
+    /** The most snapshots that a shard sends at a time. Other groups ask again later. */
+    static final int TRANSFERS_MAX = 2;
+
+    private final ShardContext shard;
+    private final SnapshotPace pace;
+    private final StoreViews views;
+    private final SplitApplier splits;
+    private final Map<Target, SnapshotTransfer> transfers = new LinkedHashMap<>();
+    private long nextId;
+
+    private record Target(GroupId group, NodeId follower) {}
+
+    SnapshotSender(ShardContext shard, SnapshotPace pace, StoreViews views, SplitApplier splits) {
+        this.shard = shard;
+        this.pace = pace;
+        this.views = views;
+        this.splits = splits;
+        this.nextId = shard.leases().incarnation() << 32;
+    }
+
+    SnapshotPace pace() {
+        return pace;
+    }
+
+    StoreViews views() {
+        return views;
+    }
+
+    SplitApplier splits() {
+        return splits;
+    }
+
+    /** Offers a snapshot to a follower that lacks its items, or entries that the log has cut. */
+    public void offer(HostedReplica replica, NodeId follower) {
+        Target target = new Target(replica.id(), follower);
+        if (replica.storage().appliedLsn() >= replica.group().snapshotNotBelow(follower)
+                && !splits.holdsSnapshotBack(replica)
+                && !transfers.containsKey(target)
+                && !keepsTooMuchLog(replica, follower)
+                && transfers.size() < TRANSFERS_MAX
+                && shard.logs().hasRoom()) {
+            SnapshotTransfer transfer =
+                    new SnapshotTransfer(shard, this, replica, follower, nextId++);
+            transfers.put(target, transfer);
+            transfer.begin();
+        }
+    }
+
+    /** No writer is slowed for a follower that can be spared, so its snapshot ends at the bound. */
+    boolean keepsTooMuchLog(HostedReplica replica, NodeId follower) {
+        return (replica.group().logSizeBytes() >= shard.limits().catchUpBytes()
+                        || !shard.logs().hasRoom())
+                && shard.leases()
+                        .canSpare(follower, replica.group().configuration(), shard.nowNanos());
+    }
+
+    /** Takes a receiver's answer. */
+    void onMessage(NodeId from, SnapshotMessage message) {
+        SnapshotTransfer transfer = transfers.get(new Target(message.group(), from));
+        if (transfer != null) {
+            transfer.onMessage(message);
+        }
+    }
+
+    void ended(GroupId group, NodeId follower) {
+        transfers.remove(new Target(group, follower));
+    }
+
+    /** Returns whether no snapshot is being sent. */
+    boolean isEmpty() {
+        return transfers.isEmpty();
+    }
+
+    void onTick() {
+        if (!transfers.isEmpty()) {
+            List.copyOf(transfers.values()).forEach(SnapshotTransfer::onTick);
+        }
+    }
+
+    /** Ends all transfers and closes every view. No read may be under way. */
+    void close() {
+        views.closeAll();
+        transfers.clear();
+    }
+}

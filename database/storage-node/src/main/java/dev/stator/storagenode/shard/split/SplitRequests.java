@@ -1,0 +1,128 @@
+package dev.stator.storagenode.shard.split;
+
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.SplitMessage.SplitDecided;
+import dev.stator.protocol.messages.SplitMessage.SplitPartition;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.ReplicationGroup;
+import dev.stator.storagenode.partition.SplitProposer;
+import dev.stator.storagenode.shard.context.ShardContext;
+import dev.stator.storagenode.shard.replica.HostedReplica;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Holds auto-admin's requests for splits, and drives each leader's {@code SplitProposer} until the
+ * log has decided.
+ */
+public final class SplitRequests {
+    /** The most entries that a member may lack. With more, writes would wait for it in vain. */
+    private static final long LAG_ENTRIES_MAX = 2_048;
+
+    /** The most bytes of change records that an index may lack, for the same reason. */
+    private static final long LAG_BYTES_MAX = 1L << 20;
+
+    private final ShardContext shard;
+    private final SplitApplier splits;
+    private final Map<HostedReplica, Request> requests = new LinkedHashMap<>();
+
+    public SplitRequests(ShardContext shard, SplitApplier splits) {
+        this.shard = shard;
+        this.splits = splits;
+    }
+
+    public void take(HostedReplica replica, Address from, SplitPartition asked) {
+        Request present = requests.get(replica);
+        if (present == null || present.asked.child().equals(asked.child())) {
+            requests.put(replica, new Request(replica, from, asked));
+        }
+    }
+
+    /** Advances every request. It is called between events. */
+    public void advance() {
+        if (!requests.isEmpty()) {
+            requests.values().removeIf(Request::advance);
+        }
+    }
+
+    private final class Request implements SplitProposer.Group {
+        private final HostedReplica replica;
+        private final Address from;
+        private final SplitPartition asked;
+
+        Request(HostedReplica replica, Address from, SplitPartition asked) {
+            this.replica = replica;
+            this.from = from;
+            this.asked = asked;
+        }
+
+        /** Returns whether the request is finished. */
+        boolean advance() {
+            if (!replica.isUsable() || !replica.leads()) {
+                return true;
+            }
+            Optional<SplitDecided> decided =
+                    replica.partition().splitProposer().advance(asked, this, shard.nowNanos());
+            decided.ifPresent(answer -> shard.send(from, answer));
+            return decided.isPresent();
+        }
+
+        @Override
+        public Optional<String> obstacle() {
+            return splits.awaitsSecondStore(replica)
+                    ? Optional.of("its last split is not in two stores yet")
+                    : lacking(LAG_ENTRIES_MAX, LAG_BYTES_MAX);
+        }
+
+        @Override
+        public Optional<String> underWay() {
+            return replica.partition().committedLsn() < replica.group().lastLsn()
+                    ? Optional.of("writes are under way")
+                    : lacking(0, 0).or(this::unanswered);
+        }
+
+        private Optional<String> unanswered() {
+            return replica.indexes().knowsPositions()
+                    ? Optional.empty()
+                    : Optional.of("an index does not answer");
+        }
+
+        private Optional<String> lacking(long entriesMax, long bytesMax) {
+            ReplicationGroup group = replica.group();
+            Map<NodeId, Long> missing = group.missingEntries();
+            if (!group.configuration().successors().isEmpty()
+                    || missing.size() != members().size() - 1
+                    || members().stream().anyMatch(member -> member.role() != Member.Role.STORAGE)
+                    || missing.keySet().stream().anyMatch(group::needsSnapshot)) {
+                return Optional.of("its members change, or one lacks its items");
+            }
+            if (missing.values().stream().anyMatch(entries -> entries > entriesMax)) {
+                return Optional.of("a member lags");
+            }
+            if (replica.indexes().untakenBytes() > bytesMax) {
+                return Optional.of("an index lags");
+            }
+            return replica.indexes().repairs()
+                    ? Optional.of("an index is being repaired")
+                    : Optional.empty();
+        }
+
+        @Override
+        public List<Member> members() {
+            return replica.group().configuration().members();
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return shard.timing().roundTripNanos();
+        }
+
+        @Override
+        public long nextLsn() {
+            return replica.group().lastLsn() + 1;
+        }
+    }
+}

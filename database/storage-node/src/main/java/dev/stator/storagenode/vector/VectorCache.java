@@ -1,0 +1,22 @@
+package dev.stator.storagenode.vector;
+
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.store.StoreRange;
+import java.util.List;
+
+/** Keeps blocks for the replicas of a process, and may drop any at any time. For any thread. */
+public interface VectorCache {
+    /**
+     * Returns an owner's first blocks that lie wholly in a range, in order: enough for one page.
+     */
+    List<VectorBlock> find(Object owner, StoreRange range, PartitionRequest.PageBounds page);
+
+    /** Returns the memory of the blocks that one page may build; zero if none would be kept. */
+    long roomBytes();
+
+    /** Keeps a block if there is room, in place of the owner's blocks that it overlaps. */
+    void keep(Object owner, VectorBlock block);
+
+    /** Drops the owner's blocks that overlap a range. */
+    void drop(Object owner, StoreRange range);
+}

@@ -1,0 +1,37 @@
+package dev.stator.storagenode.vector;
+
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.VectorSchema;
+import dev.stator.model.table.Vectors;
+import dev.stator.protocol.format.StoredItem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a search compares of an index's entry.
+ *
+ * @param key in the store
+ * @param filters the {@linkplain SearchFilter#valueOf values} of the inline filters, by their
+ *     places in the search schema
+ */
+record VectorRow(byte[] key, float[] vector, @Nullable Object[] filters, int sizeBytes) {
+    /**
+     * @throws MalformedEncodingException if it is no entry of this index
+     */
+    static VectorRow of(byte[] key, StoredItem entry, VectorSchema index) {
+        @Nullable Object[] filters = new Object[index.searchSchema().size()];
+        Item first = entry.firstAttributes(1 + filters.length);
+        if (!(first.get(index.attribute()) instanceof AttributeValue.B(Bytes packed))
+                || packed.size() != Float.BYTES * index.dimensions()) {
+            throw new MalformedEncodingException("an entry of a vector index without its vector");
+        }
+        for (int i = 0; i < filters.length; i++) {
+            VectorSchema.Element element = index.searchSchema().get(i);
+            AttributeValue value = element.isHash() ? null : first.get(element.attribute().name());
+            filters[i] = value == null ? null : SearchFilter.valueOf(value);
+        }
+        return new VectorRow(key, Vectors.unpack(packed), filters, entry.sizeBytes());
+    }
+}

@@ -1,0 +1,220 @@
+package dev.stator.storagenode.partition;
+
+import static dev.stator.storagenode.partition.Requests.item;
+import static dev.stator.storagenode.partition.Requests.key;
+import static dev.stator.storagenode.partition.Requests.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.protocol.clock.ClockJumps;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.Dating.Doubt;
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionRequest.Finish;
+import dev.stator.protocol.items.PartitionRequest.Prepare;
+import dev.stator.protocol.items.TransactionId;
+import dev.stator.protocol.items.TransactionMark;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a leader's entries and marks tell the archive about its clock. */
+class DatingTest {
+    private static final long SECOND = 1_000_000;
+    private static final long HOUR = 3_600 * SECOND;
+    private static final long START = 100 * HOUR;
+    private static final TransactionId ID = new TransactionId(1, 1);
+
+    private final LeaderFixture leader = new LeaderFixture();
+    private final ScriptedHost host = leader.host;
+    private long rightMicros = START;
+    private long disputedMicros;
+    private final ClockJumps jumps =
+            new ClockJumps(
+                    () -> host.wallClockMillis * 1000, () -> rightMicros, () -> disputedMicros);
+
+    @BeforeEach
+    void setClock() {
+        pass(0, 0);
+        host.clockJumps = jumps;
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    private Doubt doubtOfMark() {
+        return leader.partition.datingOfMark().doubt();
+    }
+
+    private void pass(long micros, long aheadMicros) {
+        rightMicros += micros;
+        host.wallClockMillis = (rightMicros + aheadMicros) / 1000;
+    }
+
+    private Dating datingOf(PartitionRequest<?> request) {
+        leader.call(request);
+        BinaryReader reader = new BinaryReader(leader.log.getLast().payload());
+        var _ = CommandCodec.read(reader);
+        return CommandCodec.readDating(reader);
+    }
+
+    private static Prepare prepare(long micros) {
+        return new Prepare(
+                key("t"),
+                new TransactionMark(ID, "id", micros),
+                Optional.of(new PartitionRequest.Change.Put(item("t", 2))),
+                Optional.empty(),
+                false,
+                false);
+    }
+
+    @Test
+    void onlyALiftedWriteCarriesTheClockAfterAJump() {
+        assertThat(datingOf(put("a", 1))).isEqualTo(Dating.NONE);
+        pass(SECOND, HOUR);
+        assertThat(datingOf(put("a", 2)).doubt())
+                .isEqualTo(new Doubt(rightMicros, rightMicros + HOUR, true));
+        pass(SECOND, 0);
+        assertThat(datingOf(put("a", 3)))
+                .isEqualTo(new Dating(rightMicros, new Doubt(START + SECOND, rightMicros, true)));
+        pass(300 * SECOND, 0);
+        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+    }
+
+    @Test
+    void aLiftedWriteHoldsTheSettledTimeBelowItsDating() {
+        pass(0, HOUR);
+        leader.call(put("a", 1));
+        pass(SECOND, 0);
+        leader.send(put("a", 2));
+        host.completeReads();
+        pass(SECOND, 0);
+        assertThat(leader.partition.settle(rightMicros)).hasValue(START + SECOND - 1);
+    }
+
+    @Test
+    void aJumpAheadDoubtsTheSkippedTimeForFiveMinutes() {
+        pass(SECOND, 5 * SECOND);
+        Doubt skipped = new Doubt(START + SECOND, START + 6 * SECOND, false);
+        assertThat(datingOf(put("a", 1)).doubt()).isEqualTo(skipped);
+        pass(299 * SECOND, 5 * SECOND);
+        assertThat(doubtOfMark()).isEqualTo(skipped);
+
+        pass(SECOND, 5 * SECOND);
+
+        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-120 * SECOND, 5 * SECOND})
+    void aCorrectionWhileNothingIsLedCountsFromWhenItHappened(long aheadMicros) {
+        pass(SECOND, aheadMicros);
+        assertThat(doubtOfMark()).isNotEqualTo(Doubt.NONE);
+        pass(2 * SECOND, 0);
+        jumps.watch();
+        long endMicros = rightMicros + Math.max(0, aheadMicros);
+
+        pass(200 * SECOND, 0);
+        jumps.watch();
+
+        assertThat(doubtOfMark().toMicros()).isEqualTo(endMicros);
+        pass(299 * SECOND, 0);
+        assertThat(doubtOfMark().toMicros()).as("told for five minutes").isEqualTo(endMicros);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-HOUR, -3 * SECOND, HOUR})
+    void aWrongClockWhileNothingIsLedChangesNoDoubt(long offMicros) {
+        pass(SECOND, 5 * SECOND);
+        Doubt before = doubtOfMark();
+        pass(SECOND, offMicros);
+        jumps.watch();
+        pass(SECOND, 5 * SECOND);
+        jumps.watch();
+        assertThat(doubtOfMark()).isEqualTo(before).isNotEqualTo(Doubt.NONE);
+    }
+
+    @Test
+    void aFirstJumpDoubtsTheTimeOfTheEntryThatFindsIt() {
+        pass(SECOND, 5 * SECOND);
+        jumps.watch();
+        pass(100 * SECOND, 5 * SECOND);
+        assertThat(datingOf(put("a", 1)).doubt())
+                .isEqualTo(new Doubt(rightMicros, rightMicros + 5 * SECOND, false));
+    }
+
+    @Test
+    void aJumpThatIsUndoneDoubtsNoEarlierTime() {
+        pass(SECOND, 5 * SECOND);
+        leader.call(put("a", 1));
+        pass(100 * SECOND, 0);
+
+        assertThat(doubtOfMark()).isEqualTo(new Doubt(START + SECOND, START + 106 * SECOND, false));
+    }
+
+    @Test
+    void aClockThatIsSetBackInStepsMayHaveBeenAheadForAnHour() {
+        pass(10 * SECOND, -3 * SECOND);
+        assertThat(doubtOfMark())
+                .isEqualTo(new Doubt(START + 7 * SECOND - HOUR, START + 10 * SECOND, false));
+        pass(SECOND, -8 * SECOND);
+        assertThat(doubtOfMark())
+                .isEqualTo(new Doubt(START + 3 * SECOND - HOUR, START + 10 * SECOND, false));
+    }
+
+    @Test
+    void aLongJumpBackIsLeftToTheArchiveAndItsEndSkipsNothingThatALogHas() {
+        pass(SECOND, -HOUR);
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+        pass(SECOND, 0);
+        assertThat(doubtOfMark()).isEqualTo(new Doubt(rightMicros - HOUR, rightMicros, true));
+    }
+
+    @Test
+    void aCorrectionLongAfterTheLastLeadershipLeavesNoDoubt() {
+        pass(HOUR, -3 * SECOND);
+
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    @Test
+    void whatAClockDoesWhileNothingIsLedLeavesNoDoubt() {
+        leader.partition.stopLeading();
+        pass(SECOND, -3 * SECOND);
+        pass(SECOND, 0);
+        leader.lead();
+
+        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2 * SECOND, -2 * SECOND, HOUR, -HOUR})
+    void aLeaderDoubtsTheMomentsBetweenItsClockAndThatOfHalfTheNodes(long offMicros) {
+        disputedMicros = offMicros;
+        pass(SECOND, 0);
+        assertThat(datingOf(put("a", 1)).doubt())
+                .isEqualTo(Doubt.between(rightMicros, rightMicros + offMicros));
+
+        disputedMicros = 0;
+        pass(SECOND, 0);
+        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+    }
+
+    @Test
+    void aTransactionThatIsAheadKeepsItsTimestampAndDoubtsTheMomentsBefore() {
+        Dating dating = new Dating(START + 5 * SECOND, new Doubt(START, START + 5 * SECOND, false));
+        assertThat(datingOf(prepare(dating.micros()))).isEqualTo(dating);
+        assertThat(datingOf(new Finish(key("t"), ID, true))).isEqualTo(dating);
+    }
+
+    @Test
+    void noMarkComesBeforeATransactionOfTheJumpHasEnded() {
+        pass(0, HOUR);
+        leader.call(prepare(START + HOUR));
+        pass(SECOND, 0);
+        assertThat(leader.partition.settle(rightMicros)).isEmpty();
+        leader.call(new Finish(key("t"), ID, true));
+        assertThat(leader.partition.settle(rightMicros)).hasValue(rightMicros);
+    }
+}

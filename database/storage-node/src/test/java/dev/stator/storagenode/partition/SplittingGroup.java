@@ -1,0 +1,29 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The replication group of a leader that is told to split.
+ *
+ * @param underWay what the split has to wait for
+ */
+record SplittingGroup(List<LogEntry> log, List<Member> members, Optional<String> underWay)
+        implements SplitProposer.Group {
+    @Override
+    public Optional<String> obstacle() {
+        return Optional.empty();
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return 0;
+    }
+
+    @Override
+    public long nextLsn() {
+        return log.size() + 1L;
+    }
+}

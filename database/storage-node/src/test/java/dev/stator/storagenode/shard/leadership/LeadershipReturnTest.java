@@ -1,0 +1,57 @@
+package dev.stator.storagenode.shard.leadership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class LeadershipReturnTest {
+    private final List<Long> handedOver = new ArrayList<>();
+    private final LeadershipReturn leaderships = new LeadershipReturn();
+
+    private record Led(GroupId id, boolean leadsForFirst, List<Long> handedOver)
+            implements LeadershipReturn.Led {
+        @Override
+        public boolean leadsForFirst(long nowNanos) {
+            return leadsForFirst;
+        }
+
+        @Override
+        public void handOver(long nowNanos) {
+            handedOver.add(id.value());
+        }
+    }
+
+    private List<Led> groups(long first, long last, boolean leadsForFirst) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(id -> new Led(new GroupId(id), leadsForFirst, handedOver))
+                .toList();
+    }
+
+    @Test
+    void fewGroupsAtATimeGoBackToTheirFirstMembers() {
+        List<Led> all = new ArrayList<>(groups(1, 5, false));
+        all.addAll(groups(6, 11, true));
+
+        leaderships.look(all, 0);
+        assertThat(handedOver).containsExactly(6L, 7L, 8L, 9L);
+
+        leaderships.look(all, 1);
+        assertThat(handedOver).containsExactly(6L, 7L, 8L, 9L, 10L, 11L);
+    }
+
+    @Test
+    void aGroupThatComesBackIsLeftAloneForAWhile() {
+        List<Led> one = groups(1, 1, true);
+        leaderships.look(one, 0);
+
+        leaderships.look(one, LeadershipReturn.AGAIN_NANOS - 1);
+        assertThat(handedOver).hasSize(1);
+
+        leaderships.look(one, LeadershipReturn.AGAIN_NANOS);
+        assertThat(handedOver).hasSize(2);
+    }
+}

@@ -1,5 +1,0 @@
-/** Records who has called what, as JSON lines with the names of CloudTrail. */
-@NullMarked
-package dev.stator.server.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The buckets of exports and imports: folders of a directory, or those of an S3 server. */
-@NullMarked
-package dev.stator.server.buckets;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * What the server has for the console: its files, and the conversion of files with items. The
- * console itself is in {@code console/}.
- */
-@NullMarked
-package dev.stator.server.console;
-
-import org.jspecify.annotations.NullMarked;

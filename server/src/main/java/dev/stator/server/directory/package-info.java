@@ -1,5 +1,0 @@
-/** A node's data directory: its lock, its identity, and the opening and sizing of its files. */
-@NullMarked
-package dev.stator.server.directory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Says why policies allow or deny a request, in a running router or without a server. */
-@NullMarked
-package dev.stator.server.explain;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The threads and sockets with which a node enters its cluster, and keeps its entry up to date. */
-@NullMarked
-package dev.stator.server.join;
-
-import org.jspecify.annotations.NullMarked;

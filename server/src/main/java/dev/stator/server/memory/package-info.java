@@ -1,5 +1,0 @@
-/** The memory budget of a process, and the shares that its parts take of it. */
-@NullMarked
-package dev.stator.server.memory;
-
-import org.jspecify.annotations.NullMarked;

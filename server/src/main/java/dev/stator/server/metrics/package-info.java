@@ -1,5 +1,0 @@
-/** What operators can measure, in the text format of Prometheus, at an address of its own. */
-@NullMarked
-package dev.stator.server.metrics;
-
-import org.jspecify.annotations.NullMarked;

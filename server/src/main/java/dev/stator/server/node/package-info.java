@@ -1,8 +1,0 @@
-/**
- * Runs one node: wires its shards, storage, MemDS and auto-admin together, from the start to the
- * stop.
- */
-@NullMarked
-package dev.stator.server.node;
-
-import org.jspecify.annotations.NullMarked;

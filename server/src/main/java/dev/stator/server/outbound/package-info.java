@@ -1,5 +1,0 @@
-/** The HTTP client for all that the server asks of others, except object stores. */
-@NullMarked
-package dev.stator.server.outbound;
-
-import org.jspecify.annotations.NullMarked;

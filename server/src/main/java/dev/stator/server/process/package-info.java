@@ -1,5 +1,0 @@
-/** The process of {@code stator node}, and the launcher that starts it or an embedded cluster. */
-@NullMarked
-package dev.stator.server.process;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Fills a new cluster with the tables and items of a directory, once. */
-@NullMarked
-package dev.stator.server.seed;
-
-import org.jspecify.annotations.NullMarked;

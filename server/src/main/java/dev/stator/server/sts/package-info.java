@@ -1,8 +1,0 @@
-/**
- * Temporary credentials: the calls of STS, web tokens, their issuers' keys, and the tokens of
- * sessions.
- */
-@NullMarked
-package dev.stator.server.sts;
-
-import org.jspecify.annotations.NullMarked;

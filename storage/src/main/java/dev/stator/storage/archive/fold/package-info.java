@@ -1,5 +1,0 @@
-/** The archivist: folds log objects into layers, merges and checks them, and deletes the old. */
-@NullMarked
-package dev.stator.storage.archive.fold;
-
-import org.jspecify.annotations.NullMarked;

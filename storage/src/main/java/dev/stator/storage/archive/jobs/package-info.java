@@ -1,5 +1,0 @@
-/** Moves the data of jobs: the worker, and the loader that writes items into a restored table. */
-@NullMarked
-package dev.stator.storage.archive.jobs;
-
-import org.jspecify.annotations.NullMarked;

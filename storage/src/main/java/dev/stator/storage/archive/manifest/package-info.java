@@ -1,5 +1,0 @@
-/** The manifest: which layers an archive has, and which moments they give rightly. */
-@NullMarked
-package dev.stator.storage.archive.manifest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads a table at a moment, or a partition at an LSN, from the archive. */
-@NullMarked
-package dev.stator.storage.archive.read;
-
-import org.jspecify.annotations.NullMarked;

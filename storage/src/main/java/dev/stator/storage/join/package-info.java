@@ -1,9 +1,0 @@
-/**
- * How a starting node enters a cluster: the start check, formation, joining, and the refill of a
- * replaced disk. The package has no thread, clock, socket or randomness. It gets them from an
- * {@link dev.stator.storage.join.EntryPort}, so the server and the simulator run the same classes.
- */
-@NullMarked
-package dev.stator.storage.join;
-
-import org.jspecify.annotations.NullMarked;

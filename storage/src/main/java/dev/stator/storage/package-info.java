@@ -1,4 +1,0 @@
-@NullMarked
-package dev.stator.storage;
-
-import org.jspecify.annotations.NullMarked;
