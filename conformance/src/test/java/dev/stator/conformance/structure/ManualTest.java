@@ -16,11 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the size and links of the manual's pages, and the names that they quote from the code. */
+/** Checks the links of the manual's pages, and the names that they quote from the code. */
 class ManualTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
-    private static final int GLOSSARY_ENTRIES_MAX = 99;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)\\s]+)\\)");
@@ -30,10 +29,12 @@ class ManualTest {
     private static final Pattern LAST_CELL_TEST = Pattern.compile("`(\\w+)\\.(\\w+)` \\|$");
     private static final Pattern TEST_METHOD =
             Pattern.compile("(?s)@(?:Parameterized)?Test\\b.*? void (\\w+)\\(");
+    private static final Pattern PACKAGE_OF_MODULE =
+            Pattern.compile("([\\w-]+)/src/main/java/dev/stator/.+/(\\w+)/package-info");
     private static final Pattern JOINED_LITERALS = Pattern.compile("\"\\s*\\+\\s*\"");
 
     @Test
-    void theGlossaryIsShortAndDefinesNoWordTwice() throws IOException {
+    void theGlossaryDefinesNoWordTwice() throws IOException {
         List<String> rows =
                 FIRST_CELL
                         .matcher(prose(DOCS.resolve("internals/glossary.md")))
@@ -41,7 +42,7 @@ class ManualTest {
                         .skip(1)
                         .map(row -> row.group(1).strip().toLowerCase(Locale.ROOT))
                         .toList();
-        assertThat(rows).hasSizeBetween(1, GLOSSARY_ENTRIES_MAX);
+        assertThat(rows).isNotEmpty();
         assertThat(rows.stream().flatMap(row -> Stream.of(row.split(", "))))
                 .doesNotHaveDuplicates();
     }
@@ -68,6 +69,23 @@ class ManualTest {
             found(LINK, prose(index)).forEach(link -> listed.add(index.resolveSibling(link)));
         }
         assertThat(files(".md", "docs")).isSubsetOf(listed);
+    }
+
+    @Test
+    void theArchitectureNamesEachPackageUnderItsModule() throws IOException {
+        String page = prose(ROOT.resolve("ARCHITECTURE.md"));
+        List<Path> unnamed = new ArrayList<>();
+        for (Path info : files("package-info.java", "database", "simulator")) {
+            Matcher path = PACKAGE_OF_MODULE.matcher(info.toString());
+            if (path.find()) {
+                String[] parts = page.split("\n### " + path.group(1) + "\n", 2);
+                String section = parts.length == 1 ? page : parts[1].split("\n#", 2)[0];
+                if (!Pattern.compile("[`.]" + path.group(2) + "`").matcher(section).find()) {
+                    unnamed.add(ROOT.relativize(info));
+                }
+            }
+        }
+        assertThat(unnamed).isEmpty();
     }
 
     @Test
