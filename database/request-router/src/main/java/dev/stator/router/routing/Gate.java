@@ -46,7 +46,7 @@ final class Gate {
                             + STEPS_MAX
                             + " steps to evaluate for this request. Send fewer or shorter keys and attribute names, or simplify the conditions.");
 
-    private final GatedContext request;
+    private final GatedRequest request;
     private final RouterCore core;
     private final PolicyCache policies;
     private final Principal principal;
@@ -82,7 +82,7 @@ final class Gate {
     /** The denials of parts that the operation has not taken. */
     private final List<Denial> ofParts = new ArrayList<>(0);
 
-    Gate(GatedContext request, RouterCore core, PolicyCache policies, Principal principal) {
+    Gate(GatedRequest request, RouterCore core, PolicyCache policies, Principal principal) {
         this.request = request;
         this.core = core;
         this.policies = policies;
@@ -237,7 +237,7 @@ final class Gate {
                 || !policies.authorizer().onlyLogs().test(request.caller().accessKeyId());
     }
 
-    /** See {@link GatedContext#wouldRefuse}. */
+    /** See {@link RequestAuthorization#wouldRefuse}. */
     boolean wouldRefuse(Binding binding) {
         return enforces() && !judge(binding, Resource.NONE).decision().allows();
     }
@@ -251,8 +251,8 @@ final class Gate {
     }
 
     /**
-     * See {@link GatedContext#tryPolicy}. A missing resource has no access to lose, nor has a
-     * caller whose denial is only logged.
+     * See {@link RequestAuthorization#tryPolicy}. A missing resource has no access to lose, nor has
+     * a caller whose denial is only logged.
      */
     boolean allowsFirstUnder(String document, boolean isNew) {
         Binding binding = bindings.getFirst();

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Router {
     /** Who waits for the end of a request: it is answered or fails, once. */
-    public interface Requester {
+    public interface Requester extends CallOwner {
         void answer(ApiResponse response);
 
         void fail(ApiError error);
@@ -75,17 +75,8 @@ public final class Router {
          */
         boolean reserve(long bytes);
 
-        /** Whether the client is known to have given up. Nothing more is sent for it then. */
-        boolean hasLeft();
-
         /** Whether the router was refusing requests for their waiting time when this one began. */
         boolean meetsOverload();
-
-        /** The request waits for a partition to be served again, which is no sign of load. */
-        void awaitsLeader();
-
-        /** A node has served a call of this estimated cost for the request. */
-        void charge(long costNanos);
 
         /**
          * Policies were evaluated for one of the request's bindings. For a key without policies
@@ -242,7 +233,7 @@ public final class Router {
     private void start(Arrival arrival, boolean again) {
         RequestRun run = new RequestRun(this, core, arrival, again);
         runs.put(arrival.number(), run);
-        run.step(run::start);
+        run.step(() -> arrival.request().start(new RoutedContext(this, core, run)));
     }
 
     /** A message for this router arrived. */

@@ -12,10 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param requester null for a job
  */
 record WaitingClient(
-        long account,
-        long deadlineNanos,
-        RetryBudget retries,
-        Router.@Nullable Requester requester) {
+        long account, long deadlineNanos, RetryBudget retries, @Nullable CallOwner requester) {
     /** Returns what a call says of its client. The time left is at least one millisecond. */
     Waiter at(long nowNanos) {
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);

@@ -30,7 +30,7 @@ import dev.stator.protocol.messages.Compatibility;
 import dev.stator.protocol.tables.TableContents;
 import dev.stator.protocol.throttling.Quotas;
 import dev.stator.replication.GroupId;
-import dev.stator.router.operations.context.BindingContext;
+import dev.stator.router.operations.context.BoundResources;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.NodeAnswer;
@@ -226,7 +226,8 @@ public final class FakeCluster {
         tables.put(tableName, new FakeTable(table.descriptor, ranges));
     }
 
-    private final class Running extends BindingContext {
+    private final class Running implements OperationContext {
+        final BoundResources bound;
         final Operation operation;
         final Deque<Runnable> questions = new ArrayDeque<>();
         @Nullable Ending ending;
@@ -234,10 +235,18 @@ public final class FakeCluster {
 
         Running(Operation operation) {
             this.operation = operation;
+            this.bound = new BoundResources(operation, caller);
         }
 
         @Override
-        protected void noteBound(IamAction action, IamResource resource, RequestKeys keys) {}
+        public void bind(IamResource resource) {
+            bind(operation.action(), resource);
+        }
+
+        @Override
+        public void bind(IamAction action, IamResource resource, RequestKeys keys) {
+            bound.add(action, resource);
+        }
 
         void step(Runnable step) {
             try {
@@ -337,7 +346,7 @@ public final class FakeCluster {
 
         @Override
         public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
-            checkLookup(tableName);
+            bound.checkLookup(tableName);
             questions.add(() -> {
                 FakeTable table = tables.get(tableName);
                 then.accept(Optional.ofNullable(table).map(found -> found.descriptor.outline()));
@@ -349,7 +358,7 @@ public final class FakeCluster {
                 TableDescriptor table,
                 GroupId group,
                 Consumer<Optional<PartitionDescriptor>> then) {
-            checkLookup(table.name());
+            bound.checkLookup(table.name());
             Optional<PartitionDescriptor> found =
                     partitionsOf(table).filter(each -> each.groupId() == group.value()).findFirst();
             questions.add(() -> then.accept(found));
@@ -373,7 +382,7 @@ public final class FakeCluster {
                 PlacementKey key,
                 PartitionRequest<R> request,
                 Consumer<Outcome<R>> then) {
-            checkItemCall(table);
+            bound.checkItemCall(table);
             begin();
             questions.add(() -> {
                 callsUnderWay--;
@@ -383,14 +392,14 @@ public final class FakeCluster {
 
         @Override
         public void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
-            transaction.writes().forEach(write -> checkItemCall(write.table()));
+            transaction.writes().forEach(write -> bound.checkItemCall(write.table()));
             questions.add(
                     () -> then.accept(transactions.write(transaction, FakeCluster.this::call)));
         }
 
         @Override
         public void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
-            transaction.reads().forEach(read -> checkItemCall(read.table()));
+            transaction.reads().forEach(read -> bound.checkItemCall(read.table()));
             questions.add(
                     () -> then.accept(transactions.read(transaction, FakeCluster.this::call)));
         }
@@ -402,7 +411,7 @@ public final class FakeCluster {
                 PartitionRequest.Range request,
                 PageCharge before,
                 Consumer<RangeOutcome> then) {
-            checkRangeCall(table);
+            bound.checkRangeCall(table);
             if (request.range().isEmpty()) {
                 var page = new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
                 questions.add(() -> then.accept(new RangeOutcome.Served(page, Optional.empty())));
@@ -421,7 +430,7 @@ public final class FakeCluster {
                 PartitionRequest.ReadChanges request,
                 ShardReadRules rules,
                 Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
-            checkStreamCall();
+            bound.checkStreamCall();
             questions.add(() ->
                     then.accept(
                             new Outcome.Served<>(
@@ -436,7 +445,7 @@ public final class FakeCluster {
 
         @Override
         public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
-            checkAdminCall(request);
+            bound.checkAdminCall(request);
             questions.add(() -> then.accept(administer(request)));
         }
 

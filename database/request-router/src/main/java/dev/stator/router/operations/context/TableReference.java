@@ -78,7 +78,7 @@ public record TableReference(String given, String region, String accountId, Stri
      */
     public void checkReach(OperationContext context) {
         checkRegion(context);
-        if (isOfOtherAccount(context)) {
+        if (isOfOtherAccount(context.accountId())) {
             throw new ApiException(new ApiError.AccessDenied(denied(context)));
         }
     }
@@ -91,7 +91,7 @@ public record TableReference(String given, String region, String accountId, Stri
 
     /** The same, whatever the region. */
     public void checkAccount(OperationContext context) {
-        if (isOfOtherAccount(context)) {
+        if (isOfOtherAccount(context.accountId())) {
             throw new ApiException(new ApiError.AccessDenied("Access is denied"));
         }
     }
@@ -126,8 +126,8 @@ public record TableReference(String given, String region, String accountId, Stri
         }
     }
 
-    boolean isOfOtherAccount(OperationContext context) {
-        return !accountId.isEmpty() && !accountId.equals(context.accountId());
+    boolean isOfOtherAccount(String callerAccountId) {
+        return !accountId.isEmpty() && !accountId.equals(callerAccountId);
     }
 
     /** No policy lets another account in. */

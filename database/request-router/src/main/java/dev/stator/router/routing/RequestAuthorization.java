@@ -1,20 +1,16 @@
 package dev.stator.router.routing;
 
 import dev.stator.api.catalogue.IamAction;
-import dev.stator.api.catalogue.Operation;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.key.PlacementKey;
-import dev.stator.model.policy.AccessRequest;
-import dev.stator.model.policy.Decision;
 import dev.stator.model.policy.Principal;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PolicyRevisions;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.throttling.Quotas;
-import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
-import dev.stator.router.operations.context.BindingContext;
+import dev.stator.router.operations.context.BoundResources;
 import dev.stator.router.operations.context.IamResource;
+import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.operations.context.OperationContext.Denial;
 import dev.stator.router.operations.context.RequestKeys;
 import dev.stator.router.operations.context.TableReference;
 import java.util.ArrayList;
@@ -25,18 +21,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a request's context that knows the caller, and whether the caller may go on. Nothing
- * is called and nothing answered while a binding is undecided: see {@link #checkAllowed}.
+ * Tells whether the caller of one request may go on. Most requests meet no policy, and must not pay
+ * for the evaluation of one. So this class only collects the actions and resources, and creates a
+ * {@link Gate} to decide on them once a policy may apply.
  *
- * <p>A request gets a {@link Gate} only if a policy may apply. A key without policies that uses a
- * table without one allocates nothing here.
+ * <p>A request is <i>undecided</i> after each new action. It becomes <i>clear</i> if its caller has
+ * no policies and all its tables were found without one, or if it is exempt. Otherwise it becomes
+ * <i>gated</i>, and stays so: the gate takes over all actions, and makes every further decision.
+ *
+ * <p>Invariant: nothing is called and nothing answered unless the request is clear or its gate is
+ * open. {@link #checkAllowed} checks that.
  */
-abstract class GatedContext extends BindingContext {
-    final RouterCore core;
+final class RequestAuthorization {
+    private final GatedRequest request;
+    private final RouterCore core;
     private final PolicyCache policies;
-    private final Caller caller;
-    private final Operation operation;
-    private final boolean isDryRun;
+    private final BoundResources bound;
 
     /** Whether every binding has to be evaluated, whatever its resource. */
     private final boolean isRestricted;
@@ -54,36 +54,21 @@ abstract class GatedContext extends BindingContext {
 
     private @Nullable Gate gate;
 
-    GatedContext(
-            RouterCore core,
-            PolicyCache policies,
-            Caller caller,
-            Operation operation,
-            boolean isDryRun) {
+    RequestAuthorization(
+            GatedRequest request, RouterCore core, PolicyCache policies, BoundResources bound) {
+        this.request = request;
         this.core = core;
         this.policies = policies;
-        this.caller = caller;
-        this.operation = operation;
-        this.isDryRun = isDryRun;
-        Principal declared = caller.declared();
+        this.bound = bound;
+        Principal declared = request.caller().declared();
         isRestricted =
-                isDryRun
+                request.isDryRun()
                         || (declared != null
                                 && (declared.policies() != null || declared.session() != null));
     }
 
-    /** Runs a step of the operation, unless the request has ended. */
-    abstract void step(Runnable step);
-
-    abstract boolean hasEnded();
-
-    /** Ends the request with an error that needs no decision. */
-    abstract void refuse(ApiError error);
-
-    abstract void decided(AccessRequest request, Decision decision, boolean isEnforced);
-
-    @Override
-    protected final void noteBound(IamAction action, IamResource resource, RequestKeys keys) {
+    /** Adds an action on a resource, which is yet to be authorized. */
+    void add(IamAction action, IamResource resource, RequestKeys keys) {
         isClear = false;
         if (gate != null) {
             gate.add(new Binding(action, resource, keys));
@@ -99,32 +84,35 @@ abstract class GatedContext extends BindingContext {
     }
 
     /** Returns whether a call or the answer has to be given to {@link #hold}. */
-    final boolean isHeld() {
+    boolean isHeld() {
         return stopsDryRun() || !(needsNoGate() || gate().decide());
     }
 
     /** An operation may have to read before it knows what to bind. */
     private boolean stopsDryRun() {
-        return isDryRun && firstResource != null;
+        return request.isDryRun() && firstResource != null;
     }
 
     /** Makes a call when all bindings are allowed. A dry run ends in its place. */
-    final void hold(Runnable call) {
-        gate().whenOpen(isDryRun ? () -> refuse(Failures.DRY_RUN_ENDED) : call);
+    void hold(Runnable call) {
+        gate().whenOpen(request.isDryRun() ? () -> request.refuse(Failures.DRY_RUN_ENDED) : call);
     }
 
     /** Stops a call or an answer that has bypassed {@link #isHeld}. */
-    final void checkAllowed() {
+    void checkAllowed() {
         boolean isAllowed = !stopsDryRun() && (gate == null ? isClear : gate.isOpen());
         Invariants.check(
-                isAllowed, "a decision precedes each call and answer", operation, firstAction);
+                isAllowed,
+                "a decision precedes each call and answer",
+                request.operation(),
+                firstAction);
     }
 
     /**
      * Gives the operation the result of a look-up. A key without policies may know of any table
      * that has no policy, whatever else it has bound.
      */
-    final void deliver(
+    void deliver(
             String tableName,
             Optional<TableDescriptor> found,
             boolean isSure,
@@ -135,7 +123,7 @@ abstract class GatedContext extends BindingContext {
                     !isSure
                             || revisions.ofTable() != 0
                             || (revisions.ofStream() != 0
-                                    && !operation.metering().consumesCapacity());
+                                    && !request.operation().metering().consumesCapacity());
         }
         if (gate == null && !isRestricted && (!mayMeetPolicy || isExempt())) {
             then.accept(found);
@@ -145,8 +133,8 @@ abstract class GatedContext extends BindingContext {
         }
     }
 
-    @Override
-    public final void takeDenials(Consumer<List<Denial>> then) {
+    /** See {@link OperationContext#takeDenials}. */
+    void takeDenials(Consumer<List<Denial>> then) {
         if (needsNoGate()) {
             then.accept(List.of());
         } else {
@@ -155,17 +143,16 @@ abstract class GatedContext extends BindingContext {
     }
 
     /** A denial comes before the operation's own error, which could tell what exists. */
-    @Override
-    public final void fail(ApiError error) {
+    void fail(ApiError error) {
         if (isRestricted || gate != null) {
-            gate().whenOpen(() -> refuse(error));
+            gate().whenOpen(() -> request.refuse(error));
         } else {
-            refuse(error);
+            request.refuse(error);
         }
     }
 
-    @Override
-    public final void tryPolicy(String document, boolean isNew, Consumer<Boolean> then) {
+    /** See {@link OperationContext#tryPolicy}. */
+    void tryPolicy(String document, boolean isNew, Consumer<Boolean> then) {
         if (isExempt()) {
             then.accept(true);
         } else {
@@ -173,12 +160,12 @@ abstract class GatedContext extends BindingContext {
         }
     }
 
-    @Override
-    public final boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
+    /** See {@link OperationContext#wouldRefuse}. */
+    boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
         return isRestricted && gate().wouldRefuse(new Binding(action, objects, RequestKeys.NONE));
     }
 
-    final boolean awaitsPolicy() {
+    boolean awaitsPolicy() {
         return gate != null && gate.isWaiting();
     }
 
@@ -193,15 +180,15 @@ abstract class GatedContext extends BindingContext {
     /** The door has checked that a key without policies may make an operator's call. */
     private boolean isExempt() {
         return !isRestricted
-                && (caller.accessKeyId().equals(Caller.INTERNAL_KEY)
-                        || caller.accountId().equals(CanaryAccount.ID)
-                        || operation.isOfPeers()
-                        || operation.isForOperators());
+                && (request.caller().accessKeyId().equals(Caller.INTERNAL_KEY)
+                        || request.caller().accountId().equals(CanaryAccount.ID)
+                        || request.operation().isOfPeers()
+                        || request.operation().isForOperators());
     }
 
     private boolean areAllFound() {
         if (later.isEmpty() && firstResource instanceof TableReference) {
-            return foundCount() == 1; // The look-up has compared the name.
+            return bound.foundCount() == 1; // The look-up has compared the name.
         }
         boolean areAll = isFound(first());
         for (int i = 0; areAll && i < later.size(); i++) {
@@ -212,9 +199,9 @@ abstract class GatedContext extends BindingContext {
 
     private boolean isFound(Binding binding) {
         TableReference table = binding.table();
-        for (int i = 0; table != null && i < foundCount(); i++) {
-            if (found(i).name().equals(table.name())) {
-                return binding.isDescribedBy(found(i));
+        for (int i = 0; table != null && i < bound.foundCount(); i++) {
+            if (bound.found(i).name().equals(table.name())) {
+                return binding.isDescribedBy(bound.found(i));
             }
         }
         return table == null;
@@ -226,84 +213,16 @@ abstract class GatedContext extends BindingContext {
 
     private Gate gate() {
         if (gate == null) {
-            Gate made = new Gate(this, core, policies, caller.principal());
+            Gate made = new Gate(request, core, policies, request.caller().principal());
             if (firstResource != null) {
                 made.add(first());
             }
             later.forEach(made::add);
-            for (int i = 0; i < foundCount(); i++) {
-                made.found(found(i).name(), Optional.of(found(i)), true);
+            for (int i = 0; i < bound.foundCount(); i++) {
+                made.found(bound.found(i).name(), Optional.of(bound.found(i)), true);
             }
             gate = made;
         }
         return gate;
-    }
-
-    final Caller caller() {
-        return caller;
-    }
-
-    final boolean isDryRun() {
-        return isDryRun;
-    }
-
-    @Override
-    public final Operation operation() {
-        return operation;
-    }
-
-    @Override
-    public final String accountId() {
-        return caller.accountId();
-    }
-
-    @Override
-    public final String callerArn() {
-        return caller.declared() == null ? super.callerArn() : caller.principal().arn();
-    }
-
-    @Override
-    public final String region() {
-        return caller.region();
-    }
-
-    @Override
-    public final Optional<String> fixedRegion() {
-        return policies.authorizer().isAnyRegion() ? Optional.empty() : Optional.of(region());
-    }
-
-    @Override
-    public final String principalArn() {
-        return caller.principal().iamArn();
-    }
-
-    @Override
-    public final Quotas quotas() {
-        return core.throttling().setting().quotasOf(accountId());
-    }
-
-    @Override
-    public final boolean leadersCountIndexes() {
-        return core.throttling().isAvailable();
-    }
-
-    @Override
-    public final long roundTripNanos() {
-        return core.roundTripNanos();
-    }
-
-    @Override
-    public final int featureLevel() {
-        return core.featureLevel();
-    }
-
-    @Override
-    public final Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key) {
-        return core.directory().cachedGroup(table.id(), key);
-    }
-
-    @Override
-    public final void after(long nanos, Runnable then) {
-        core.agenda().after(nanos, () -> step(then));
     }
 }

@@ -1,6 +1,7 @@
 package dev.stator.router.operations.context;
 
 import dev.stator.api.catalogue.IamAction;
+import dev.stator.api.catalogue.Operation;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.replication.Invariants;
@@ -15,29 +16,28 @@ import org.jspecify.annotations.Nullable;
  * its calls against them. A call that no binding covers is a mistake of the operation: it violates
  * an invariant, and is not sent.
  *
- * <p>It is the base of a router's context, so that a request with one table allocates nothing here.
+ * <p>The first resource and the first table have fields of their own, so that a request with one
+ * table allocates no list.
  */
-public abstract class BindingContext implements OperationContext {
+public final class BoundResources {
+    private final Operation operation;
+    private final String accountId;
+
     private @Nullable IamResource firstBound;
     private List<IamResource> moreBound = List.of();
 
     private @Nullable TableDescriptor firstFound;
     private List<TableDescriptor> moreFound = List.of();
 
-    /** Takes note of a binding, which is yet to be authorized. */
-    protected abstract void noteBound(IamAction action, IamResource resource, RequestKeys keys);
-
-    @Override
-    public final void bind(IamResource resource) {
-        bind(operation().action(), resource);
+    public BoundResources(Operation operation, String accountId) {
+        this.operation = operation;
+        this.accountId = accountId;
     }
 
-    @Override
-    public final void bind(IamAction action, IamResource resource, RequestKeys keys) {
-        Invariants.check(!action.isOfMembers(), "a member has an action", operation(), resource);
-        noteBound(action, resource, keys);
+    public void add(IamAction action, IamResource resource) {
+        Invariants.check(!action.isOfMembers(), "a member has an action", operation, resource);
         TableReference table = tableOf(resource);
-        if (table != null && table.isOfOtherAccount(this)) {
+        if (table != null && table.isOfOtherAccount(accountId)) {
             return; // Calls name the caller's own tables, and this is none of them.
         }
         if (firstBound == null) {
@@ -48,7 +48,7 @@ public abstract class BindingContext implements OperationContext {
     }
 
     /** Checks a question about a table's metadata. Any resource of the table covers it. */
-    protected final void checkLookup(String tableName) {
+    public void checkLookup(String tableName) {
         check(
                 (firstBound != null && isOf(firstBound, tableName))
                         || isBound(each -> isOf(each, tableName)),
@@ -56,7 +56,7 @@ public abstract class BindingContext implements OperationContext {
     }
 
     /** Checks a call about single items. Only the table itself covers it. */
-    protected final void checkItemCall(TableDescriptor table) {
+    public void checkItemCall(TableDescriptor table) {
         // The look-up has compared the name of a table that was found.
         boolean isSoleTable =
                 firstBound instanceof TableReference
@@ -71,7 +71,7 @@ public abstract class BindingContext implements OperationContext {
     }
 
     /** Checks the read of a range. The table or one of its indexes covers it. */
-    protected final void checkRangeCall(TableDescriptor table) {
+    public void checkRangeCall(TableDescriptor table) {
         check(
                 isBound(each ->
                         isOf(each, table.name())
@@ -80,7 +80,7 @@ public abstract class BindingContext implements OperationContext {
                 table.name());
     }
 
-    protected final void checkStreamCall() {
+    public void checkStreamCall() {
         check(isBound(each -> is(each, IamResource.Kind.STREAM)), "a stream");
     }
 
@@ -88,10 +88,10 @@ public abstract class BindingContext implements OperationContext {
      * Checks a request to auto-admin. A wildcard covers all that an operator asks, and what a
      * client only reads.
      */
-    protected final void checkAdminCall(AdminRequest request) {
+    public void checkAdminCall(AdminRequest request) {
         check(firstBound != null, "auto-admin");
         boolean mayBeWildcard =
-                operation().isForOperators() || request instanceof AdminRequest.ReadOnly;
+                operation.isForOperators() || request instanceof AdminRequest.ReadOnly;
         check(mayBeWildcard || !request.tableNames().isEmpty(), "the cluster");
         if (!mayBeWildcard || !isBound(each -> each instanceof IamResource.Wildcard)) {
             request.tableNames().forEach(this::checkLookup);
@@ -99,7 +99,7 @@ public abstract class BindingContext implements OperationContext {
     }
 
     private void check(boolean isBound, String called) {
-        Invariants.check(isBound, "a binding precedes each call", operation(), called);
+        Invariants.check(isBound, "a binding precedes each call", operation, called);
     }
 
     private boolean isBound(Predicate<IamResource> covers) {
@@ -132,7 +132,7 @@ public abstract class BindingContext implements OperationContext {
     }
 
     /** Notes the result of a look-up that {@link #checkLookup} has passed. */
-    protected final void noteFound(TableDescriptor table) {
+    public void noteFound(TableDescriptor table) {
         if (firstFound == null) {
             firstFound = table;
         } else if (!firstFound.id().equals(table.id())
@@ -141,11 +141,11 @@ public abstract class BindingContext implements OperationContext {
         }
     }
 
-    protected final int foundCount() {
+    public int foundCount() {
         return firstFound == null ? 0 : 1 + moreFound.size();
     }
 
-    protected final TableDescriptor found(int number) {
+    public TableDescriptor found(int number) {
         return number == 0 ? Objects.requireNonNull(firstFound) : moreFound.get(number - 1);
     }
 }
