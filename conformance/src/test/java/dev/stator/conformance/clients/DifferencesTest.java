@@ -3,7 +3,7 @@ package dev.stator.conformance.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.api.catalogue.Operation;
-import dev.stator.router.operations.UnbuiltRequest;
+import dev.stator.api.catalogue.Trait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +79,7 @@ class DifferencesTest {
         targets.forEach((name, target) -> {
             boolean built =
                     Operation.forTarget(target)
-                            .filter(known -> !UnbuiltRequest.isUnbuilt(known))
+                            .filter(known -> !known.has(Trait.UNBUILT))
                             .isPresent();
             Difference row = rows.get(name);
             assertThat(row == null || row.state().equals(PARTIAL)).as(name).isEqualTo(built);

@@ -17,36 +17,66 @@ import static dev.stator.api.catalogue.Metering.BATCH;
 import static dev.stator.api.catalogue.Metering.ITEMS;
 import static dev.stator.api.catalogue.Metering.NONE;
 import static dev.stator.api.catalogue.Metering.RECORDS;
+import static dev.stator.api.catalogue.Trait.ENCLOSING;
+import static dev.stator.api.catalogue.Trait.NAMES_NEW_TABLE;
+import static dev.stator.api.catalogue.Trait.POLLED;
+import static dev.stator.api.catalogue.Trait.QUEUED_BY_TABLE;
+import static dev.stator.api.catalogue.Trait.READS_STREAM_SHARD;
+import static dev.stator.api.catalogue.Trait.SINGLE_ITEM;
+import static dev.stator.api.catalogue.Trait.SLOW_TO_PARSE;
+import static dev.stator.api.catalogue.Trait.STARTS_SESSION;
+import static dev.stator.api.catalogue.Trait.TWO_PHASE_WRITE;
+import static dev.stator.api.catalogue.Trait.UNBUILT;
+import static dev.stator.api.catalogue.Trait.UNLOCKS_RESOURCE;
 import static dev.stator.model.error.ThrottlingReason.Access.READ;
 import static dev.stator.model.error.ThrottlingReason.Access.WRITE;
 
 import dev.stator.model.error.ThrottlingReason.Access;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The catalogue of all that a client or an operator may ask for. A row states the name, the
- * audience, the IAM action, whether the operation reads or writes, and how it is metered. The
- * actions of DynamoDB are those of the Service Authorization Reference.
+ * audience, the IAM action, whether the operation reads or writes, how it is metered, and any
+ * {@link Trait}s. The actions of DynamoDB are those of the Service Authorization Reference.
  */
 public enum Operation {
-    PUT_ITEM("PutItem", CLIENTS, dynamodb("PutItem"), WRITE, ITEMS),
-    GET_ITEM("GetItem", CLIENTS, dynamodb("GetItem"), READ, ITEMS),
-    UPDATE_ITEM("UpdateItem", CLIENTS, dynamodb("UpdateItem"), WRITE, ITEMS),
-    DELETE_ITEM("DeleteItem", CLIENTS, dynamodb("DeleteItem"), WRITE, ITEMS),
-    QUERY("Query", CLIENTS, dynamodb("Query"), READ, ITEMS),
-    SCAN("Scan", CLIENTS, dynamodb("Scan"), READ, ITEMS),
+    PUT_ITEM("PutItem", CLIENTS, dynamodb("PutItem"), WRITE, ITEMS, SINGLE_ITEM),
+    GET_ITEM("GetItem", CLIENTS, dynamodb("GetItem"), READ, ITEMS, SINGLE_ITEM),
+    UPDATE_ITEM("UpdateItem", CLIENTS, dynamodb("UpdateItem"), WRITE, ITEMS, SINGLE_ITEM),
+    DELETE_ITEM("DeleteItem", CLIENTS, dynamodb("DeleteItem"), WRITE, ITEMS, SINGLE_ITEM),
+    QUERY("Query", CLIENTS, dynamodb("Query"), READ, ITEMS, QUEUED_BY_TABLE),
+    SCAN("Scan", CLIENTS, dynamodb("Scan"), READ, ITEMS, QUEUED_BY_TABLE),
     BATCH_GET_ITEM("BatchGetItem", CLIENTS, dynamodb("BatchGetItem"), READ, BATCH),
-    BATCH_WRITE_ITEM("BatchWriteItem", CLIENTS, dynamodb("BatchWriteItem"), WRITE, BATCH),
-    TRANSACT_GET_ITEMS("TransactGetItems", CLIENTS, OF_MEMBERS, READ, ITEMS),
-    TRANSACT_WRITE_ITEMS("TransactWriteItems", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
-    EXECUTE_STATEMENT("ExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
-    BATCH_EXECUTE_STATEMENT("BatchExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, BATCH),
-    EXECUTE_TRANSACTION("ExecuteTransaction", CLIENTS, OF_MEMBERS, WRITE, ITEMS),
+    BATCH_WRITE_ITEM(
+            "BatchWriteItem",
+            CLIENTS,
+            dynamodb("BatchWriteItem"),
+            WRITE,
+            BATCH,
+            QUEUED_BY_TABLE,
+            SLOW_TO_PARSE),
+    TRANSACT_GET_ITEMS("TransactGetItems", CLIENTS, OF_MEMBERS, READ, ITEMS, ENCLOSING),
+    TRANSACT_WRITE_ITEMS(
+            "TransactWriteItems",
+            CLIENTS,
+            OF_MEMBERS,
+            WRITE,
+            ITEMS,
+            TWO_PHASE_WRITE,
+            SLOW_TO_PARSE,
+            ENCLOSING),
+    EXECUTE_STATEMENT("ExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, ITEMS, QUEUED_BY_TABLE),
+    BATCH_EXECUTE_STATEMENT("BatchExecuteStatement", CLIENTS, OF_MEMBERS, WRITE, BATCH, ENCLOSING),
+    EXECUTE_TRANSACTION(
+            "ExecuteTransaction", CLIENTS, OF_MEMBERS, WRITE, ITEMS, TWO_PHASE_WRITE, ENCLOSING),
 
-    CREATE_TABLE("CreateTable", CLIENTS, dynamodb("CreateTable"), WRITE, NONE),
+    CREATE_TABLE("CreateTable", CLIENTS, dynamodb("CreateTable"), WRITE, NONE, NAMES_NEW_TABLE),
     DESCRIBE_TABLE("DescribeTable", CLIENTS, dynamodb("DescribeTable"), READ, NONE),
     LIST_TABLES("ListTables", CLIENTS, dynamodb("ListTables"), READ, NONE),
     DELETE_TABLE("DeleteTable", CLIENTS, dynamodb("DeleteTable"), WRITE, NONE),
@@ -62,7 +92,12 @@ public enum Operation {
     PUT_RESOURCE_POLICY("PutResourcePolicy", CLIENTS, dynamodb("PutResourcePolicy"), WRITE, NONE),
     GET_RESOURCE_POLICY("GetResourcePolicy", CLIENTS, dynamodb("GetResourcePolicy"), READ, NONE),
     DELETE_RESOURCE_POLICY(
-            "DeleteResourcePolicy", CLIENTS, dynamodb("DeleteResourcePolicy"), WRITE, NONE),
+            "DeleteResourcePolicy",
+            CLIENTS,
+            dynamodb("DeleteResourcePolicy"),
+            WRITE,
+            NONE,
+            UNLOCKS_RESOURCE),
     UPDATE_TIME_TO_LIVE("UpdateTimeToLive", CLIENTS, dynamodb("UpdateTimeToLive"), WRITE, NONE),
     DESCRIBE_CONTRIBUTOR_INSIGHTS(
             "DescribeContributorInsights",
@@ -82,8 +117,19 @@ public enum Operation {
     LIST_STREAMS("ListStreams", STREAM_CLIENTS, dynamodb("ListStreams"), READ, NONE),
     DESCRIBE_STREAM("DescribeStream", STREAM_CLIENTS, dynamodb("DescribeStream"), READ, NONE),
     GET_SHARD_ITERATOR(
-            "GetShardIterator", STREAM_CLIENTS, dynamodb("GetShardIterator"), READ, NONE),
-    GET_RECORDS("GetRecords", STREAM_CLIENTS, dynamodb("GetRecords"), READ, RECORDS),
+            "GetShardIterator",
+            STREAM_CLIENTS,
+            dynamodb("GetShardIterator"),
+            READ,
+            NONE,
+            READS_STREAM_SHARD),
+    GET_RECORDS(
+            "GetRecords",
+            STREAM_CLIENTS,
+            dynamodb("GetRecords"),
+            READ,
+            RECORDS,
+            READS_STREAM_SHARD),
 
     DESCRIBE_CONTINUOUS_BACKUPS(
             "DescribeContinuousBackups",
@@ -109,70 +155,95 @@ public enum Operation {
             "ExportTableToPointInTime", CLIENTS, dynamodb("ExportTableToPointInTime"), WRITE, NONE),
     DESCRIBE_EXPORT("DescribeExport", CLIENTS, dynamodb("DescribeExport"), READ, NONE),
     LIST_EXPORTS("ListExports", CLIENTS, dynamodb("ListExports"), READ, NONE),
-    IMPORT_TABLE("ImportTable", CLIENTS, dynamodb("ImportTable"), WRITE, NONE),
+    IMPORT_TABLE("ImportTable", CLIENTS, dynamodb("ImportTable"), WRITE, NONE, NAMES_NEW_TABLE),
     DESCRIBE_IMPORT("DescribeImport", CLIENTS, dynamodb("DescribeImport"), READ, NONE),
     LIST_IMPORTS("ListImports", CLIENTS, dynamodb("ListImports"), READ, NONE),
 
-    CREATE_GLOBAL_TABLE("CreateGlobalTable", CLIENTS, dynamodb("CreateGlobalTable"), WRITE, NONE),
+    CREATE_GLOBAL_TABLE(
+            "CreateGlobalTable", CLIENTS, dynamodb("CreateGlobalTable"), WRITE, NONE, UNBUILT),
     DESCRIBE_GLOBAL_TABLE(
-            "DescribeGlobalTable", CLIENTS, dynamodb("DescribeGlobalTable"), READ, NONE),
-    LIST_GLOBAL_TABLES("ListGlobalTables", CLIENTS, dynamodb("ListGlobalTables"), READ, NONE),
-    UPDATE_GLOBAL_TABLE("UpdateGlobalTable", CLIENTS, dynamodb("UpdateGlobalTable"), WRITE, NONE),
+            "DescribeGlobalTable", CLIENTS, dynamodb("DescribeGlobalTable"), READ, NONE, UNBUILT),
+    LIST_GLOBAL_TABLES(
+            "ListGlobalTables", CLIENTS, dynamodb("ListGlobalTables"), READ, NONE, UNBUILT),
+    UPDATE_GLOBAL_TABLE(
+            "UpdateGlobalTable", CLIENTS, dynamodb("UpdateGlobalTable"), WRITE, NONE, UNBUILT),
     DESCRIBE_GLOBAL_TABLE_SETTINGS(
             "DescribeGlobalTableSettings",
             CLIENTS,
             dynamodb("DescribeGlobalTableSettings"),
             READ,
-            NONE),
+            NONE,
+            UNBUILT),
     UPDATE_GLOBAL_TABLE_SETTINGS(
             "UpdateGlobalTableSettings",
             CLIENTS,
             dynamodb("UpdateGlobalTableSettings"),
             WRITE,
-            NONE),
+            NONE,
+            UNBUILT),
     DESCRIBE_TABLE_REPLICA_AUTO_SCALING(
             "DescribeTableReplicaAutoScaling",
             CLIENTS,
             dynamodb("DescribeTableReplicaAutoScaling"),
             READ,
-            NONE),
+            NONE,
+            UNBUILT),
     UPDATE_TABLE_REPLICA_AUTO_SCALING(
             "UpdateTableReplicaAutoScaling",
             CLIENTS,
             dynamodb("UpdateTableReplicaAutoScaling"),
             WRITE,
-            NONE),
+            NONE,
+            UNBUILT),
     ENABLE_KINESIS_STREAMING_DESTINATION(
             "EnableKinesisStreamingDestination",
             CLIENTS,
             dynamodb("EnableKinesisStreamingDestination"),
             WRITE,
-            NONE),
+            NONE,
+            UNBUILT),
     DISABLE_KINESIS_STREAMING_DESTINATION(
             "DisableKinesisStreamingDestination",
             CLIENTS,
             dynamodb("DisableKinesisStreamingDestination"),
             WRITE,
-            NONE),
+            NONE,
+            UNBUILT),
     DESCRIBE_KINESIS_STREAMING_DESTINATION(
             "DescribeKinesisStreamingDestination",
             CLIENTS,
             dynamodb("DescribeKinesisStreamingDestination"),
             READ,
-            NONE),
+            NONE,
+            UNBUILT),
     UPDATE_KINESIS_STREAMING_DESTINATION(
             "UpdateKinesisStreamingDestination",
             CLIENTS,
             dynamodb("UpdateKinesisStreamingDestination"),
             WRITE,
-            NONE),
-    SEARCH_VECTORS("SearchVectors", CLIENTS, dynamodb("SearchVectors"), READ, ITEMS),
-    START_BULK_PUT_ITEMS("StartBulkPutItems", CLIENTS, dynamodb("BulkPutItems"), WRITE, NONE),
+            NONE,
+            UNBUILT),
+    SEARCH_VECTORS(
+            "SearchVectors",
+            CLIENTS,
+            dynamodb("SearchVectors"),
+            READ,
+            ITEMS,
+            QUEUED_BY_TABLE,
+            SLOW_TO_PARSE),
+    START_BULK_PUT_ITEMS(
+            "StartBulkPutItems", CLIENTS, dynamodb("BulkPutItems"), WRITE, NONE, UNBUILT),
     DESCRIBE_BULK_OPERATION(
-            "DescribeBulkOperation", CLIENTS, dynamodb("DescribeBulkOperation"), READ, NONE),
-    LIST_BULK_OPERATIONS("ListBulkOperations", CLIENTS, dynamodb("ListBulkOperations"), READ, NONE),
+            "DescribeBulkOperation",
+            CLIENTS,
+            dynamodb("DescribeBulkOperation"),
+            READ,
+            NONE,
+            UNBUILT),
+    LIST_BULK_OPERATIONS(
+            "ListBulkOperations", CLIENTS, dynamodb("ListBulkOperations"), READ, NONE, UNBUILT),
     CANCEL_BULK_OPERATION(
-            "CancelBulkOperation", CLIENTS, dynamodb("CancelBulkOperation"), WRITE, NONE),
+            "CancelBulkOperation", CLIENTS, dynamodb("CancelBulkOperation"), WRITE, NONE, UNBUILT),
 
     CREATE_EVENT_SOURCE_MAPPING(
             "CreateEventSourceMapping",
@@ -206,10 +277,16 @@ public enum Operation {
     LAMBDA_UNTAG_RESOURCE(
             "LambdaUntagResource", LAMBDA_CLIENTS, lambda("UntagResource"), WRITE, NONE),
 
-    ASSUME_ROLE("AssumeRole", STS_CLIENTS, sts("AssumeRole"), READ, NONE),
+    ASSUME_ROLE("AssumeRole", STS_CLIENTS, sts("AssumeRole"), READ, NONE, STARTS_SESSION),
     ASSUME_ROLE_WITH_WEB_IDENTITY(
-            "AssumeRoleWithWebIdentity", STS_CLIENTS, sts("AssumeRoleWithWebIdentity"), READ, NONE),
-    GET_CALLER_IDENTITY("GetCallerIdentity", STS_CLIENTS, sts("GetCallerIdentity"), READ, NONE),
+            "AssumeRoleWithWebIdentity",
+            STS_CLIENTS,
+            sts("AssumeRoleWithWebIdentity"),
+            READ,
+            NONE,
+            STARTS_SESSION),
+    GET_CALLER_IDENTITY(
+            "GetCallerIdentity", STS_CLIENTS, sts("GetCallerIdentity"), READ, NONE, POLLED),
 
     DESCRIBE_KEY("DescribeKey", KMS_CLIENTS, kms("DescribeKey"), READ, NONE),
 
@@ -280,17 +357,22 @@ public enum Operation {
     private final Access access;
     private final Metering metering;
 
+    @SuppressWarnings("ImmutableEnumChecker") // Only the constructor changes it.
+    private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+
     Operation(
             String wireName,
             Audience audience,
             IamAction action,
             Access access,
-            Metering metering) {
+            Metering metering,
+            Trait... traits) {
         this.wireName = wireName;
         this.audience = audience;
         this.action = action;
         this.access = access;
         this.metering = metering;
+        Collections.addAll(this.traits, traits);
     }
 
     /** The operation that the value of X-Amz-Target names; empty if there is none. */
@@ -343,5 +425,9 @@ public enum Operation {
 
     public Metering metering() {
         return metering;
+    }
+
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
     }
 }

@@ -2,6 +2,7 @@ package dev.stator.router.admission;
 
 import dev.stator.api.catalogue.Metering;
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,21 +30,21 @@ public record RequestKind(@Nullable Operation operation, int sizeClass, int tabl
         if (operation == null || operation.metering() == Metering.NONE) {
             return OTHER;
         }
-        return switch (operation) {
-            case QUERY, SCAN, SEARCH_VECTORS, BATCH_WRITE_ITEM, EXECUTE_STATEMENT ->
-                    new RequestKind(
-                            operation, size, Math.floorMod(table.getAsInt(), TABLE_CLASSES));
-            default -> new RequestKind(operation, size, 0);
-        };
+        int tableClass =
+                operation.has(Trait.QUEUED_BY_TABLE)
+                        ? Math.floorMod(table.getAsInt(), TABLE_CLASSES)
+                        : 0;
+        return new RequestKind(operation, size, tableClass);
     }
 
     int firstWindow() {
-        return switch (operation) {
-            case null -> RequestWindow.MAX;
-            case PUT_ITEM, GET_ITEM, UPDATE_ITEM, DELETE_ITEM -> OF_ONE_ITEM[sizeClass];
-            case TRANSACT_WRITE_ITEMS, EXECUTE_TRANSACTION ->
-                    Math.ceilDiv(OF_MANY_ITEMS[sizeClass], 2);
-            default -> OF_MANY_ITEMS[sizeClass];
-        };
+        if (operation == null) {
+            return RequestWindow.MAX;
+        }
+        if (operation.has(Trait.SINGLE_ITEM)) {
+            return OF_ONE_ITEM[sizeClass];
+        }
+        int window = OF_MANY_ITEMS[sizeClass];
+        return operation.has(Trait.TWO_PHASE_WRITE) ? Math.ceilDiv(window, 2) : window;
     }
 }

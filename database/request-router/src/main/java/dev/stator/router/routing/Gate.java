@@ -2,6 +2,7 @@ package dev.stator.router.routing;
 
 import dev.stator.api.catalogue.Metering;
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.api.rules.Refusal;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -208,7 +209,7 @@ final class Gate {
     private Verdict judge(Binding binding, Resource resource) {
         // As in DynamoDB for an account's root, so that no policy locks a table for good.
         boolean mayUnlock =
-                request.operation() == Operation.DELETE_RESOURCE_POLICY && principal.isOperator();
+                request.operation().has(Trait.UNLOCKS_RESOURCE) && principal.isOperator();
         AccessRequest asked = askFor(binding, resource);
         return new Verdict(asked, asked.decide(mayUnlock ? null : resource.policy()));
     }
@@ -293,8 +294,7 @@ final class Gate {
         if (table == null
                 || isForeign(table)
                 || operation.isForOperators()
-                || operation == Operation.CREATE_TABLE
-                || operation == Operation.IMPORT_TABLE) {
+                || operation.has(Trait.NAMES_NEW_TABLE)) {
             return null;
         }
         return new DescribeAccess(request.accountId(), table.name(), binding.streamLabel());
@@ -456,14 +456,9 @@ final class Gate {
                                     : request.accountId());
                 }
                 case ENCLOSING_OPERATION ->
-                        switch (request.operation()) {
-                            case TRANSACT_WRITE_ITEMS,
-                                    TRANSACT_GET_ITEMS,
-                                    EXECUTE_TRANSACTION,
-                                    BATCH_EXECUTE_STATEMENT ->
-                                    List.of(request.operation().wireName());
-                            default -> null;
-                        };
+                        request.operation().has(Trait.ENCLOSING)
+                                ? List.of(request.operation().wireName())
+                                : null;
                 default ->
                         new CallerKeys(request.caller(), request.arrivedAtMillis())
                                 .valuesOf(key, tag);

@@ -3,6 +3,7 @@ package dev.stator.router.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.api.shapes.UnbuiltResponse;
 import dev.stator.model.error.ApiError;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ class UnbuiltOperationsTest {
     }
 
     static Stream<Operation> unbuilt() {
-        return Arrays.stream(Operation.values()).filter(UnbuiltRequest::isUnbuilt);
+        return Arrays.stream(Operation.values()).filter(each -> each.has(Trait.UNBUILT));
     }
 
     @ParameterizedTest

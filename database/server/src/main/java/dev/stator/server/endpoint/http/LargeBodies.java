@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.api.shapes.ApiResponse;
 import dev.stator.api.shapes.SearchVectorsResponse;
 import java.util.concurrent.Executor;
@@ -36,10 +37,7 @@ final class LargeBodies {
 
     /** A write of one item is too short to pay for two more changes of thread. */
     static boolean isLarge(Operation operation, int bodyBytes) {
-        return bodyBytes >= LARGE_REQUEST_BYTES
-                && (operation == Operation.SEARCH_VECTORS
-                        || operation == Operation.BATCH_WRITE_ITEM
-                        || operation == Operation.TRANSACT_WRITE_ITEMS);
+        return bodyBytes >= LARGE_REQUEST_BYTES && operation.has(Trait.SLOW_TO_PARSE);
     }
 
     static boolean isLarge(ApiResponse answer) {

@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.json;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.api.shapes.ApiResponse;
 import dev.stator.api.shapes.BackupResponse;
 import dev.stator.api.shapes.BatchExecuteStatementResponse;
@@ -34,7 +35,6 @@ import dev.stator.api.shapes.UpdateItemResponse;
 import dev.stator.api.shapes.UpdateTableResponse;
 import dev.stator.protocol.importexport.TransferSpec.Kind;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.router.operations.UnbuiltRequest;
 import dev.stator.router.operations.admin.OperatorResponse;
 import dev.stator.router.operations.backups.BackupRequest;
 import dev.stator.router.operations.mappings.MappingRequest;
@@ -91,7 +91,7 @@ final class OperationCodecs {
             if (operation.isOfPeers() || operation.isOfSts()) {
                 continue;
             }
-            if (UnbuiltRequest.isUnbuilt(operation)) {
+            if (operation.has(Trait.UNBUILT)) {
                 readers.put(operation, in -> UnbuiltCodec.read(operation, in));
             } else if (operation.isOfLambda()) {
                 readers.put(operation, in -> MappingReader.read(operation, in, List.of()));

@@ -2,6 +2,7 @@ package dev.stator.server.security.audit;
 
 import dev.stator.api.catalogue.Metering;
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.api.rules.Arns;
 import dev.stator.api.shapes.ApiResponse;
 import dev.stator.api.shapes.BatchExecuteStatementResponse;
@@ -100,7 +101,7 @@ public final class AuditedCall {
 
     /** Returns whether CloudTrail counts the operation among the data events. */
     public static boolean isOfData(Operation operation) {
-        return operation.metering() != Metering.NONE || operation == Operation.GET_SHARD_ITERATOR;
+        return operation.metering() != Metering.NONE || operation.has(Trait.READS_STREAM_SHARD);
     }
 
     /** Returns whether the error says that the caller is not known, or not allowed. */
@@ -311,9 +312,7 @@ public final class AuditedCall {
     private Series series() {
         if (mayChange) {
             return Series.CHANGES;
-        } else if (errorCode == null
-                && (operation == Operation.ASSUME_ROLE
-                        || operation == Operation.ASSUME_ROLE_WITH_WEB_IDENTITY)) {
+        } else if (errorCode == null && has(Trait.STARTS_SESSION)) {
             return Series.SESSIONS;
         } else if (caller == null) {
             return Series.UNAUTHENTICATED;
@@ -324,10 +323,12 @@ public final class AuditedCall {
                 || (errorCode != null && awaitsDecision)) {
             return Series.DENIALS;
         }
-        boolean isPolled =
-                (!writes && service().equals("stator"))
-                        || operation == Operation.GET_CALLER_IDENTITY;
+        boolean isPolled = (!writes && service().equals("stator")) || has(Trait.POLLED);
         return isPolled ? Series.MONITORING : Series.CALLS;
+    }
+
+    private boolean has(Trait trait) {
+        return operation != null && operation.has(trait);
     }
 
     private boolean isOfData() {
