@@ -37,6 +37,7 @@ import dev.stator.server.roles.runtime.OwnReplicas;
 import dev.stator.server.roles.runtime.ProcessMeter;
 import dev.stator.server.roles.runtime.RecordLog;
 import dev.stator.server.roles.runtime.ReplicaWalk;
+import dev.stator.server.roles.runtime.ShardNode;
 import dev.stator.server.roles.runtime.ShardRunner;
 import dev.stator.server.roles.runtime.StoreLoop;
 import dev.stator.server.roles.runtime.StoreReaders;
@@ -75,7 +76,7 @@ import org.slf4j.LoggerFactory;
  * with other nodes of the process. A failed fsync, a failed write, or a violated invariant stops
  * this node and no other.
  */
-public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
+public final class NodeRuntime implements AutoCloseable, ShardNode {
     /** The name of the loop of MemDS and auto-admin. All other loops are shards. */
     public static final String CONTROL_LOOP = "control";
 
@@ -454,7 +455,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    // ---- ShardRunner.Node
+    // ---- ShardNode
 
     @Override
     public void send(Envelope envelope) {

@@ -16,7 +16,7 @@ final class CopiedFile implements IncomingFile {
     private static final Logger LOG = LoggerFactory.getLogger(CopiedFile.class);
 
     private final StoreFile file;
-    private final ShardRunner.Node node;
+    private final ShardNode node;
     private final Executor shard;
     private final Consumer<StoreFile> ingestion;
     private final Runnable failed;
@@ -25,8 +25,7 @@ final class CopiedFile implements IncomingFile {
     /**
      * @param shard runs the completions
      */
-    CopiedFile(
-            ShardRunner.Node node, Executor shard, Consumer<StoreFile> ingestion, Runnable failed) {
+    CopiedFile(ShardNode node, Executor shard, Consumer<StoreFile> ingestion, Runnable failed) {
         this.file = node.store().newFile();
         this.node = node;
         this.shard = shard;

@@ -34,7 +34,7 @@ final class ShardScrub implements ScrubPort {
         void copy(Read read, Runnable then, Consumer<String> damaged);
     }
 
-    private final ShardRunner.Node node;
+    private final ShardNode node;
     private final NodeScrub scrub;
 
     /** Runs a completion as an event of the shard. */
@@ -47,7 +47,7 @@ final class ShardScrub implements ScrubPort {
 
     private boolean isClosed;
 
-    ShardScrub(ShardRunner.Node node, NodeScrub scrub, Executor shard, Copier copier) {
+    ShardScrub(ShardNode node, NodeScrub scrub, Executor shard, Copier copier) {
         this.node = node;
         this.scrub = scrub;
         this.shard = shard;

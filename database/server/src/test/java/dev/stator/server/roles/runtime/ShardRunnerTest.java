@@ -87,7 +87,7 @@ class ShardRunnerTest {
     private static final LogEntry ENTRY =
             new LogEntry(1, Ballot.NONE, LogEntry.Kind.COMMAND, new byte[] {7});
 
-    private final class Node implements ShardRunner.Node, StoreLoop.Listener, RecordLog.Listener {
+    private final class Node implements ShardNode, StoreLoop.Listener, RecordLog.Listener {
         private final WalLoop wal;
         private final Evidence evidence = new Evidence(new SimulatedDisk().open(), 0);
         private final ChangeLog changes = StoreLoopTest.changes();
@@ -268,7 +268,8 @@ class ShardRunnerTest {
         node.read = BadSector.under(store);
         CompletableFuture<String> damaged = new CompletableFuture<>();
         var scan = new ShardPort.StoreScan(ALL, true, (_, _) -> true);
-        runner.scrub()
+        runner.port()
+                .scrub()
                 .orElseThrow()
                 .viewAfterBatches(view ->
                         view.scan(scan, () -> damaged.complete("sound"), damaged::complete));
@@ -282,11 +283,13 @@ class ShardRunnerTest {
     void aFlushThatIsAskedForIsDoneWhenItsEndIsTold() throws Exception {
         CompletableFuture<Boolean> durable = new CompletableFuture<>();
         AtomicBoolean inLoop = new AtomicBoolean();
-        runner.applyToStore(BATCH);
-        runner.flushStore(() -> {
-            inLoop.set(loop.inLoop());
-            durable.complete(store.copyOfDurable().appliedPositions().containsKey(GROUP.value()));
-        });
+        runner.port().applyToStore(BATCH);
+        runner.port()
+                .flushStore(() -> {
+                    inLoop.set(loop.inLoop());
+                    durable.complete(
+                            store.copyOfDurable().appliedPositions().containsKey(GROUP.value()));
+                });
         settle();
         assertThat(durable).isNotDone();
         node.storeLoop.start();
@@ -298,21 +301,26 @@ class ShardRunnerTest {
     @Test
     void theChangeLogIsFlushedBeforeTheEndOfAFlushIsTold() throws Exception {
         CompletableFuture<Boolean> durable = new CompletableFuture<>();
-        runner.applyToStore(BATCH.logging(ENTRY));
+        runner.port().applyToStore(BATCH.logging(ENTRY));
         assertThat(node.changes.isFlushed()).isFalse();
-        runner.flushStore(() -> durable.complete(node.changes.isFlushed()));
+        runner.port().flushStore(() -> durable.complete(node.changes.isFlushed()));
         node.storeLoop.start();
         assertThat(durable.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void anEntryCanBeReadAsSoonAsItIsGiven() throws Exception {
-        runner.applyToStore(BATCH.logging(ENTRY));
-        runner.logBegins(GROUP, ENTRY.lsn() + 5);
+        runner.port().applyToStore(BATCH.logging(ENTRY));
+        runner.port().logBegins(GROUP, ENTRY.lsn() + 5);
         List<Long> lsns = new ArrayList<>();
         CompletableFuture<Long> completeFrom = new CompletableFuture<>();
-        runner.readLog(
-                GROUP, 0, ENTRY.lsn(), (entry, _) -> lsns.add(entry.lsn()), completeFrom::complete);
+        runner.port()
+                .readLog(
+                        GROUP,
+                        0,
+                        ENTRY.lsn(),
+                        (entry, _) -> lsns.add(entry.lsn()),
+                        completeFrom::complete);
         assertThat(completeFrom.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isZero();
         assertThat(lsns).containsExactly(ENTRY.lsn());
     }
@@ -324,13 +332,14 @@ class ShardRunnerTest {
         AtomicBoolean returned = new AtomicBoolean();
         AtomicBoolean early = new AtomicBoolean();
         loop.execute(() -> {
-            runner.readStore(
-                    KEY,
-                    read -> {
-                        early.set(!returned.get() || !loop.inLoop());
-                        value.complete(read);
-                    },
-                    _ -> {});
+            runner.port()
+                    .readStore(
+                            KEY,
+                            read -> {
+                                early.set(!returned.get() || !loop.inLoop());
+                                value.complete(read);
+                            },
+                            _ -> {});
             returned.set(true);
         });
         assertThat(value.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).containsExactly(2, 3);
@@ -342,11 +351,12 @@ class ShardRunnerTest {
         store.write(List.of(BATCH));
         store.flipBit(KEY, 0);
         CountDownLatch damaged = new CountDownLatch(2);
-        runner.readStore(KEY, _ -> {}, _ -> damaged.countDown());
-        runner.scanStore(
-                new ShardPort.StoreScan(ALL, true, (_, _) -> true),
-                () -> {},
-                _ -> damaged.countDown());
+        runner.port().readStore(KEY, _ -> {}, _ -> damaged.countDown());
+        runner.port()
+                .scanStore(
+                        new ShardPort.StoreScan(ALL, true, (_, _) -> true),
+                        () -> {},
+                        _ -> damaged.countDown());
         assertThat(damaged.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
     }
 
@@ -355,17 +365,18 @@ class ShardRunnerTest {
         store.write(List.of(BATCH));
         CountDownLatch ended = new CountDownLatch(1);
         AtomicBoolean early = new AtomicBoolean();
-        runner.scanStore(
-                new ShardPort.StoreScan(
-                        ALL,
-                        true,
-                        (_, _) -> {
-                            settleUnchecked();
-                            early.set(ended.getCount() == 0);
-                            return true;
-                        }),
-                ended::countDown,
-                _ -> {});
+        runner.port()
+                .scanStore(
+                        new ShardPort.StoreScan(
+                                ALL,
+                                true,
+                                (_, _) -> {
+                                    settleUnchecked();
+                                    early.set(ended.getCount() == 0);
+                                    return true;
+                                }),
+                        ended::countDown,
+                        _ -> {});
         assertThat(ended.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
         assertThat(early).isFalse();
     }
@@ -382,7 +393,7 @@ class ShardRunnerTest {
     @Test
     void aViewIsOfOneMomentWithItsPosition() throws Exception {
         store.write(List.of(BATCH));
-        SnapshotView view = runner.viewStore();
+        SnapshotView view = runner.port().viewStore();
         StoreWrite later = new StoreWrite.Put(KEY, new byte[] {7});
         store.write(List.of(new StoreBatch(GROUP.value(), 2, List.of(later), List.of())));
         CompletableFuture<byte[]> value = new CompletableFuture<>();
@@ -425,7 +436,7 @@ class ShardRunnerTest {
                         groups.stream().map(each -> new Message.Replication(each, asked)).toList());
         CompletableFuture<Boolean> sentEarly = new CompletableFuture<>();
         loop.execute(() -> {
-            runner.send(call(1));
+            runner.port().send(call(1));
             sentEarly.complete(sent.contains(call(1)));
         });
         runner.deliver(new Envelope(other, Address.storage(SELF), bundle), 100);
@@ -470,12 +481,12 @@ class ShardRunnerTest {
 
     @Test
     void noLogIsCutAboveWhatTheChangeLogHasFlushed() throws Exception {
-        runner.keepInLog(GROUP, follow());
+        runner.port().keepInLog(GROUP, follow());
         runner.onFlushed(Map.of(GROUP.value(), 1L));
         assertThat(status().baseLsn()).isZero();
 
         CompletableFuture<Boolean> flushed = new CompletableFuture<>();
-        runner.flushLog(() -> flushed.complete(node.changes.isFlushed() && loop.inLoop()));
+        runner.port().flushLog(() -> flushed.complete(node.changes.isFlushed() && loop.inLoop()));
         assertThat(flushed.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
         runner.onFlushed(Map.of(GROUP.value(), 1L));
         assertThat(status().baseLsn()).isOne();
@@ -490,10 +501,13 @@ class ShardRunnerTest {
         CompletableFuture<Boolean> found = new CompletableFuture<>();
 
         loop.execute(() ->
-                runner.readStore(
-                        KEY,
-                        value -> found.complete(Arrays.equals(value, VALUE) && loop.inLoop()),
-                        _ -> {}));
+                runner.port()
+                        .readStore(
+                                KEY,
+                                value ->
+                                        found.complete(
+                                                Arrays.equals(value, VALUE) && loop.inLoop()),
+                                _ -> {}));
 
         assertThat(found.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
     }
@@ -519,18 +533,19 @@ class ShardRunnerTest {
     void theShardLearnsThatItsStoreIsBehind() {
         StoreWrite large = new StoreWrite.Put(KEY, new byte[1 << 20]);
         for (int lsn = 1; lsn <= 128; lsn++) {
-            assertThat(runner.storeKeepsUp()).isTrue();
-            runner.applyToStore(new StoreBatch(GROUP.value(), lsn, List.of(large), List.of()));
+            assertThat(runner.port().storeKeepsUp()).isTrue();
+            runner.port()
+                    .applyToStore(new StoreBatch(GROUP.value(), lsn, List.of(large), List.of()));
         }
 
-        assertThat(runner.storeKeepsUp()).isFalse();
-        assertThat(runner.storeBehindNanos()).isPositive();
+        assertThat(runner.port().storeKeepsUp()).isFalse();
+        assertThat(runner.port().storeBehindNanos()).isPositive();
     }
 
     @Test
     void aFileThatCannotBeWrittenIsSaidToHaveFailedUnlessItWasDiscarded() throws Exception {
         Queue<String> told = new ConcurrentLinkedQueue<>();
-        IncomingFile file = runner.newStoreFile(() -> told.add("failed"));
+        IncomingFile file = runner.port().newStoreFile(() -> told.add("failed"));
 
         file.append(BATCH.writes(), () -> told.add("appended"));
         file.append(BATCH.writes(), () -> told.add("out of order"));
@@ -543,7 +558,7 @@ class ShardRunnerTest {
 
     @Test
     void aViewThatIsClosedHoldsTheStoreNoLonger() {
-        SnapshotView view = runner.viewStore();
+        SnapshotView view = runner.port().viewStore();
 
         view.close();
 
