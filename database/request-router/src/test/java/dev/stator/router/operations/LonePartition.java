@@ -86,14 +86,14 @@ final class LonePartition implements PlainPartitionHost {
 
     /** Tells the partition of its table; returns the bounds of the stream, if there is one. */
     Optional<StreamBounds> define(long version, TableDefinition definition) {
-        partition.defineTable(version, definition, () -> {});
+        partition.metadata().defineTable(version, definition, () -> {});
         runAll();
         return lastShard();
     }
 
     /** Ends a shard, if it is the last one. */
     void endStreamShard(StreamBounds shard) {
-        partition.endStreamShard(shard, lastLsn + 1, () -> {});
+        partition.metadata().endStreamShard(shard, lastLsn + 1, () -> {});
         runAll();
     }
 

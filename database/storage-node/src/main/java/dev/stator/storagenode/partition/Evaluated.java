@@ -2,6 +2,7 @@ package dev.stator.storagenode.partition;
 
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -14,7 +15,9 @@ import dev.stator.protocol.items.PartitionResponse.ConditionFailed;
 import dev.stator.protocol.items.PartitionResponse.Refused;
 import dev.stator.protocol.items.PartitionResponse.Served;
 import dev.stator.protocol.items.PartitionResponse.Written;
+import dev.stator.storagenode.partition.PartitionHost.Caller;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a write comes to, given the item as it was. */
@@ -164,5 +167,19 @@ sealed interface Evaluated {
 
     private static int sizeOf(@Nullable StoredItem stored) {
         return stored == null ? 0 : stored.sizeBytes();
+    }
+
+    /** Runs an evaluation. If a bug makes it fail, this answers the caller and returns null. */
+    static @Nullable Evaluated guarded(
+            PartitionHost host, Caller caller, Supplier<Evaluated> evaluation) {
+        try {
+            return evaluation.get();
+        } catch (MalformedEncodingException e) {
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) {
+            host.evaluationFailed(e); // It has touched nothing: one request fails, not the replica.
+            host.answer(caller, Refusals.EVALUATION_FAILED);
+            return null;
+        }
     }
 }

@@ -1,5 +1,9 @@
 package dev.stator.storagenode.partition;
 
+import dev.stator.protocol.format.Command.CollectionEffect;
+import dev.stator.protocol.format.Command.Stamp;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.items.PartitionResponse.Finished;
 import dev.stator.protocol.items.PartitionResponse.Served;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
@@ -7,20 +11,27 @@ import dev.stator.storagenode.partition.PartitionHost.Caller;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The writes that a leader has proposed and that are not committed, in the order of the log. */
 final class ProposedWrites {
     private final PartitionHost host;
     private final Serving serving;
+    private final Timestamps timestamps;
+    private final TimestampBound bound;
     private final ArrayDeque<PendingWrite> writes = new ArrayDeque<>();
     private long lastLsn;
     private long bytes;
 
-    ProposedWrites(PartitionHost host, Serving serving) {
+    ProposedWrites(
+            PartitionHost host, Serving serving, Timestamps timestamps, TimestampBound bound) {
         this.host = host;
         this.serving = serving;
+        this.timestamps = timestamps;
+        this.bound = bound;
     }
 
     boolean isEmpty() {
@@ -61,6 +72,26 @@ final class ProposedWrites {
         return true;
     }
 
+    /**
+     * Proposes a command of a key, with the answer once it is committed. The image is not changed.
+     *
+     * @return null where the log does not take it; the caller was told then
+     */
+    @Nullable PendingWrite propose(KeyQueue queue, Caller caller, byte[] command, Served answer) {
+        if (isFull()) {
+            host.answer(caller, Refusals.TOO_MANY_PENDING);
+            return null;
+        }
+        if (!propose(command)) {
+            // A coordinator takes any word but this for the end of what is prepared.
+            host.answer(
+                    caller,
+                    answer instanceof Finished ? Refusals.NOT_PROPOSED : host.notProposed());
+            return null;
+        }
+        return add(queue, command, caller, answer);
+    }
+
     /** Adds a write of the command that was proposed last. The item's image is not changed. */
     PendingWrite add(KeyQueue queue, byte[] command, Caller caller, Served answer) {
         PendingWrite write = new PendingWrite(lastLsn, queue, command, caller, answer);
@@ -71,6 +102,29 @@ final class ProposedWrites {
             collection.proposed(write, collection.bytes());
         }
         return write;
+    }
+
+    /** The command that was proposed changes the item, and its collection with it. */
+    void changed(
+            PendingWrite write,
+            @Nullable StoredItem image,
+            long timestampMicros,
+            Optional<CollectionEffect> effect,
+            @Nullable Stamp stamp) {
+        if (image == null) {
+            timestamps.deleted(timestampMicros);
+        } else {
+            bound.proposed(timestampMicros);
+        }
+        KeyQueue queue = write.key();
+        queue.changed(image);
+        if (stamp != null || image != null) { // The check of a missing item keeps its tombstone.
+            queue.tombstone(stamp == null ? null : stamp.tombstone());
+        }
+        CollectionSizes.Collection collection = queue.collection();
+        if (collection != null && effect.isPresent()) {
+            collection.proposed(write, effect.get().collectionBytes());
+        }
     }
 
     /** Removes the writes of a committed entry, and passes each on. */

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * Makes or declines a split, where this replica leads.
@@ -75,9 +76,14 @@ public final class SplitProposer {
 
     private record Waiting(Caller caller, PartitionRequest<?> request) {}
 
-    private final Partition partition;
     private final PartitionHost host;
+    private final CommittedState committed;
+    private final MetadataProposer metadata;
     private final Parts parts;
+
+    /** Takes the requests that were held, once the split is decided. */
+    private final BiConsumer<Caller, PartitionRequest<?>> resubmit;
+
     private List<Waiting> waiting = List.of();
     private Phase phase = Phase.IDLE;
     private long deadlineNanos;
@@ -87,10 +93,17 @@ public final class SplitProposer {
 
     private String obstacle = "";
 
-    SplitProposer(Partition partition, PartitionHost host, Parts parts) {
-        this.partition = partition;
+    SplitProposer(
+            PartitionHost host,
+            CommittedState committed,
+            MetadataProposer metadata,
+            Parts parts,
+            BiConsumer<Caller, PartitionRequest<?>> resubmit) {
         this.host = host;
+        this.committed = committed;
+        this.metadata = metadata;
         this.parts = parts;
+        this.resubmit = resubmit;
     }
 
     /** Returns whether a split is proposed, so that the child may have a leader already. */
@@ -126,12 +139,12 @@ public final class SplitProposer {
             waiting.clear();
         }
         if (parts.serving().appliedLsn() < proposedLsn) {
-            if (partition.committedLsn() >= proposedLsn) {
+            if (committed.lsn() >= proposedLsn) {
                 host.hastenStore(PartitionHost.Urgency.NOW);
             }
             return Optional.empty();
         }
-        SplitHistory history = partition.splits();
+        SplitHistory history = committed.splits();
         if (history.decided().compareTo(order.child()) >= 0) {
             long lsn =
                     history.last()
@@ -176,12 +189,12 @@ public final class SplitProposer {
                                         || rules.catalog().isPresent())
                         .filter(table -> !rules.knows(table.version()));
         unknown.ifPresent(
-                table -> partition.defineTable(table.version(), table.definition(), () -> {}));
+                table -> metadata.defineTable(table.version(), table.definition(), () -> {}));
         return unknown.isEmpty() && rules.settled();
     }
 
     private Optional<String> obstacle(SplitPartition order) {
-        KeyRange range = partition.descriptor().range();
+        KeyRange range = committed.descriptor().range();
         PlacementKey key = order.key();
         if (!range.contains(key)
                 || key.equals(range.from())
@@ -212,7 +225,7 @@ public final class SplitProposer {
 
     private void propose(SplitPartition order, Group group) {
         TableRules rules = parts.rules();
-        KeyRange range = new KeyRange(order.key(), partition.descriptor().range().to());
+        KeyRange range = new KeyRange(order.key(), committed.descriptor().range().to());
         Optional<TableCatalog> catalog =
                 rules.openStreamShard()
                         .flatMap(shard -> rules.withStreamShardEnded(shard, group.nextLsn()))
@@ -267,7 +280,7 @@ public final class SplitProposer {
     }
 
     private void resume() {
-        end().forEach(each -> partition.handle(each.caller(), each.request()));
+        end().forEach(each -> resubmit.accept(each.caller(), each.request()));
     }
 
     /** Abandons the split, because this replica has lost the leadership. */

@@ -236,6 +236,7 @@ final class IndexedTable {
         long asked = version;
         table.leader()
                 .partition
+                .metadata()
                 .defineTable(asked, TableDefinition.of(wanted), () -> known |= asked == version);
         return known;
     }

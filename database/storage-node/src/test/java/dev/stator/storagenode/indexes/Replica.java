@@ -255,7 +255,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     @Override
     public void endRows() {
         if (all.recordsInLog) {
-            partition.changeRecords(new Command.RecordsInLog());
+            partition.metadata().changeRecords(new Command.RecordsInLog());
         }
     }
 
@@ -274,12 +274,12 @@ final class Replica implements PlainPartitionHost, FeedHost {
 
     @Override
     public Records records() {
-        return partition.records();
+        return partition.committed().records();
     }
 
     @Override
     public void trim(long upToLsn, long upToBytes) {
-        partition.changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
+        partition.metadata().changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
     }
 
     @Override

@@ -151,10 +151,12 @@ class ExpiryPropertyTest {
     private void ask() {
         TableSettings.TimeToLive asked = wanted;
         TableSchema schema = TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S)));
-        leader.partition.defineTable(
-                asked.changedAtMillis(),
-                new TableDefinition(schema, STREAM, asked),
-                () -> confirmed = asked.equals(wanted) ? asked : confirmed);
+        leader.partition
+                .metadata()
+                .defineTable(
+                        asked.changedAtMillis(),
+                        new TableDefinition(schema, STREAM, asked),
+                        () -> confirmed = asked.equals(wanted) ? asked : confirmed);
     }
 
     private void noteProposals() {

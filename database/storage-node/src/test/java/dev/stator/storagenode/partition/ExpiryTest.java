@@ -486,7 +486,9 @@ class ExpiryTest {
 
         var schema = leader.partition.tableCatalog().orElseThrow().definition().schema();
         var timeToLive = new TableSettings.TimeToLive(true, "v", 3);
-        leader.partition.defineTable(9, new TableDefinition(schema, STREAM, timeToLive), () -> {});
+        leader.partition
+                .metadata()
+                .defineTable(9, new TableDefinition(schema, STREAM, timeToLive), () -> {});
         if (isProposed) {
             host.completeScans();
         }

@@ -74,8 +74,12 @@ final class GlobalPartition {
     void define(GlobalTable.@Nullable Definition global) {
         var stream = new TableSettings.Stream(true, StreamViewType.NEW_AND_OLD_IMAGES, "label");
         var timeToLive = new TableSettings.TimeToLive(expires, "v", 1);
-        leader.partition.defineTable(
-                ++definitions, new TableDefinition(schema, stream, timeToLive, global), () -> {});
+        leader.partition
+                .metadata()
+                .defineTable(
+                        ++definitions,
+                        new TableDefinition(schema, stream, timeToLive, global),
+                        () -> {});
         leader.applyAll();
     }
 

@@ -379,7 +379,7 @@ final class ScriptedCluster {
 
     /** Tells the leader of the table's definition. It ignores that if it cannot take it now. */
     void define(long version, TableDefinition definition) {
-        leader.partition.defineTable(version, definition, () -> {});
+        leader.partition.metadata().defineTable(version, definition, () -> {});
     }
 
     /** Orders a split, unless one is under way. The cluster goes on as one of the two parts. */

@@ -80,7 +80,7 @@ class SplitConditionsTest {
     }
 
     private StreamBounds beginStream() {
-        parent.partition.defineTable(1, STREAMED, () -> {});
+        parent.partition.metadata().defineTable(1, STREAMED, () -> {});
         parent.applyAll();
         view = Optional.of(new TableView(1, STREAMED, Optional.of(shardOf(parent))));
         return shardOf(parent);
@@ -118,7 +118,7 @@ class SplitConditionsTest {
     @Test
     void aShardThatAutoAdminDoesNotKnowIsNotSplit() {
         StreamBounds known = beginStream();
-        parent.partition.endStreamShard(known, parent.log.size() + 1, () -> {});
+        parent.partition.metadata().endStreamShard(known, parent.log.size() + 1, () -> {});
         parent.applyAll();
 
         assertDeclined(CHILD, "its stream has changed");

@@ -232,7 +232,7 @@ class SplitProposerTest {
     void bothPartsOfAnIndexGoOnFromItsPositionWithTheirOwnKeys() {
         feed(parent, FeedPosition.START, UPPER);
         advance(0);
-        assertThat(parent.partition.splits().last()).isEmpty();
+        assertThat(parent.partition.committed().splits().last()).isEmpty();
 
         LeaderFixture child = applySplit();
         child.host.completeScans();
@@ -277,9 +277,9 @@ class SplitProposerTest {
     @ValueSource(booleans = {false, true})
     void theChildKeepsItsRecordsInTheLogOnlyWhereItsParentDoes(boolean inLog) {
         if (inLog) {
-            parent.partition.changeRecords(new Command.RecordsInLog());
+            parent.partition.metadata().changeRecords(new Command.RecordsInLog());
             parent.applyAll();
         }
-        assertThat(split().partition.records().areInLog()).isEqualTo(inLog);
+        assertThat(split().partition.committed().records().areInLog()).isEqualTo(inLog);
     }
 }

@@ -79,12 +79,12 @@ class StreamTest {
     @Test
     void aPartitionSaysUpToWhereItsChangesAreComplete() {
         leader.call(put("a", 1));
-        assertThat(leader.partition.endOfChanges()).isEmpty();
+        assertThat(leader.partition.committed().endOfChanges()).isEmpty();
         table.stream(StreamViewType.KEYS_ONLY);
         leader.call(put("a", 2));
         leader.call(put("a", 2));
         leader.applyAll();
-        LogEntry end = leader.partition.endOfChanges().orElseThrow();
+        LogEntry end = leader.partition.committed().endOfChanges().orElseThrow();
         assertThat(end.lsn()).isEqualTo(leader.partition.appliedLsn());
         assertThat(StreamEntry.in(end)).isEmpty();
     }
@@ -154,7 +154,7 @@ class StreamTest {
             leader.send(put(pk, 1));
         }
         table.host.completeReads();
-        leader.partition.changeRecords(new Command.RecordsTrimmed(0, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(0, 0));
         leader.partition.stopLeading();
         leader.log.subList(1, leader.log.size()).clear();
         leader.lead();
@@ -253,7 +253,7 @@ class StreamTest {
         table.endStreamShard(first);
         StreamBounds second = table.shard().orElseThrow();
         leader.call(put("a", 1));
-        leader.partition.endStreamShard(second, leader.log.size() + 1, () -> {});
+        leader.partition.metadata().endStreamShard(second, leader.log.size() + 1, () -> {});
 
         assertThat(leader.answer(leader.send(readingAfter(second.sinceLsn()))))
                 .isInstanceOfSatisfying(
@@ -299,17 +299,17 @@ class StreamTest {
     void aDefinitionThatWasLostWithItsLeaderMayComeAgain() {
         table.stream(StreamViewType.NEW_IMAGE);
         TableDefinition known = leader.partition.tableCatalog().orElseThrow().definition();
-        leader.partition.defineTable(9, known, () -> {});
+        leader.partition.metadata().defineTable(9, known, () -> {});
         leader.partition.stopLeading();
         leader.log.removeLast();
         leader.lead();
         leader.host.completeScans();
         boolean[] told = {false};
-        leader.partition.defineTable(9, known, () -> told[0] = true);
+        leader.partition.metadata().defineTable(9, known, () -> told[0] = true);
         leader.applyAll();
         assertThat(told[0]).isTrue();
         told[0] = false;
-        leader.partition.defineTable(9, known, () -> told[0] = true);
+        leader.partition.metadata().defineTable(9, known, () -> told[0] = true);
         assertThat(told[0]).as("what is known is said at once").isTrue();
     }
 
@@ -317,11 +317,11 @@ class StreamTest {
     void recordsAreTrimmedByOneEntryAtATimeAlsoUnderTheNextLeader() {
         table.stream(StreamViewType.NEW_IMAGE);
         int entries = leader.log.size();
-        leader.partition.changeRecords(new Command.RecordsTrimmed(1, 0));
-        leader.partition.changeRecords(new Command.RecordsTrimmed(1, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(1, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(1, 0));
         assertThat(leader.log).hasSize(entries + 1);
         leader.applyAll();
-        leader.partition.changeRecords(new Command.RecordsTrimmed(2, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(2, 0));
         assertThat(leader.log).hasSize(entries + 2);
 
         leader.partition.stopLeading();
@@ -329,7 +329,7 @@ class StreamTest {
         leader.lead();
         leader.host.completeScans();
         entries = leader.log.size();
-        leader.partition.changeRecords(new Command.RecordsTrimmed(2, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(2, 0));
         assertThat(leader.log).hasSize(entries + 1);
     }
 
@@ -351,8 +351,9 @@ class StreamTest {
         KeyAttribute pk = new KeyAttribute("pk", ScalarType.S);
         KeySchema keys = new KeySchema(pk, new KeyAttribute("v", ScalarType.N));
         var stream = new TableSettings.Stream(true, StreamViewType.KEYS_ONLY, "label");
-        leader.partition.defineTable(
-                1, new TableDefinition(TableSchema.of(keys), stream, null), () -> {});
+        leader.partition
+                .metadata()
+                .defineTable(1, new TableDefinition(TableSchema.of(keys), stream, null), () -> {});
         leader.applyAll();
         leader.call(put("a", 1));
         leader.call(delete("a"));
@@ -476,7 +477,7 @@ class StreamTest {
         table.define(DISABLED, null);
         int entries = leader.log.size();
 
-        leader.partition.defineTable(early.version(), early.definition(), () -> {});
+        leader.partition.metadata().defineTable(early.version(), early.definition(), () -> {});
 
         assertThat(leader.log).hasSize(entries);
     }
@@ -489,9 +490,13 @@ class StreamTest {
         TableCatalog known = leader.partition.tableCatalog().orElseThrow();
         List<String> told = new ArrayList<>();
 
-        leader.partition.endStreamShard(first, leader.log.size() + 1, () -> told.add("ended"));
-        leader.partition.endStreamShard(first, leader.log.size() + 1, () -> told.add("again"));
-        leader.partition.defineTable(1, known.definition(), () -> told.add("defined"));
+        leader.partition
+                .metadata()
+                .endStreamShard(first, leader.log.size() + 1, () -> told.add("ended"));
+        leader.partition
+                .metadata()
+                .endStreamShard(first, leader.log.size() + 1, () -> told.add("again"));
+        leader.partition.metadata().defineTable(1, known.definition(), () -> told.add("defined"));
 
         assertThat(told).isEmpty();
         assertThat(table.shard()).isEmpty();

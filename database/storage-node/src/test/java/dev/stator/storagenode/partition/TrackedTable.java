@@ -39,8 +39,12 @@ final class TrackedTable {
             TableSettings.@Nullable Stream stream, TableSettings.@Nullable TimeToLive timeToLive) {
         boolean[] known = {false};
         TableSchema schema = TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S)));
-        leader.partition.defineTable(
-                ++version, new TableDefinition(schema, stream, timeToLive), () -> known[0] = true);
+        leader.partition
+                .metadata()
+                .defineTable(
+                        ++version,
+                        new TableDefinition(schema, stream, timeToLive),
+                        () -> known[0] = true);
         leader.applyAll();
         assertThat(known[0]).isTrue();
     }
@@ -66,7 +70,9 @@ final class TrackedTable {
      */
     boolean endStreamShard(StreamBounds shard) {
         boolean[] known = {false};
-        leader.partition.endStreamShard(shard, leader.log.size() + 1, () -> known[0] = true);
+        leader.partition
+                .metadata()
+                .endStreamShard(shard, leader.log.size() + 1, () -> known[0] = true);
         leader.applyAll();
         return known[0];
     }

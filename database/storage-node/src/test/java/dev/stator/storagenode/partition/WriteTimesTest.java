@@ -551,8 +551,9 @@ class WriteTimesTest {
     private void enterRound(long round) {
         var schema = TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S)));
         var global = new GlobalTable.Definition("here", round, List.of(GlobalPartition.PEER));
-        leader.partition.defineTable(
-                round + 1, new TableDefinition(schema, null, null, global), () -> {});
+        leader.partition
+                .metadata()
+                .defineTable(round + 1, new TableDefinition(schema, null, null, global), () -> {});
         leader.applyAll();
     }
 

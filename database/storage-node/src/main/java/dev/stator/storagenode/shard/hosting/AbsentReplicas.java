@@ -28,7 +28,7 @@ public final class AbsentReplicas {
      * @return whether the change log was given anything that may not be durable yet
      */
     boolean takeOver(HostedReplica replica) {
-        Optional<LogEntry> end = replica.partition().endOfChanges();
+        Optional<LogEntry> end = replica.partition().committed().endOfChanges();
         end.ifPresent(entry -> port.keepInLog(replica.id(), entry));
         return replica.storage().changes().hasGiven() || end.isPresent();
     }

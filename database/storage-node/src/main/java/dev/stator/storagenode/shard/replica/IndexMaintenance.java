@@ -129,7 +129,7 @@ public final class IndexMaintenance implements FeedHost {
 
     /** Feeds newly committed changes to the indexes. One call covers many entries. */
     void committed() {
-        if (replica.isUsable() && replica.partition().records().bytes() > 0) {
+        if (replica.isUsable() && replica.partition().committed().records().bytes() > 0) {
             propagator.advance();
         }
     }
@@ -212,6 +212,7 @@ public final class IndexMaintenance implements FeedHost {
     private void define(Question asked) {
         if (replica.isUsable()) {
             replica.partition()
+                    .metadata()
                     .defineTable(
                             asked.define.version(),
                             asked.define.definition(),
@@ -243,21 +244,23 @@ public final class IndexMaintenance implements FeedHost {
             return;
         }
         Partition partition = replica.partition();
-        partition.endStreamShard(
-                new StreamBounds(end.label(), end.sinceLsn(), StreamBounds.OPEN),
-                replica.group().lastLsn() + 1,
-                () ->
-                        partition
-                                .tableCatalog()
-                                .ifPresent(catalog ->
-                                        send(
-                                                from,
-                                                new TableDefined(
-                                                        end.callId(),
-                                                        end.group(),
-                                                        catalog.version(),
-                                                        propagator.backfilled(),
-                                                        catalog.stream()))));
+        partition
+                .metadata()
+                .endStreamShard(
+                        new StreamBounds(end.label(), end.sinceLsn(), StreamBounds.OPEN),
+                        replica.group().lastLsn() + 1,
+                        () ->
+                                partition
+                                        .tableCatalog()
+                                        .ifPresent(catalog ->
+                                                send(
+                                                        from,
+                                                        new TableDefined(
+                                                                end.callId(),
+                                                                end.group(),
+                                                                catalog.version(),
+                                                                propagator.backfilled(),
+                                                                catalog.stream()))));
     }
 
     private void take(Address from, TakeChanges take) {
@@ -385,7 +388,7 @@ public final class IndexMaintenance implements FeedHost {
     @Override
     public void endRows() {
         if (shard.port().featureLevel() >= FeatureLevel.RECORDS_IN_LOG) {
-            replica.partition().changeRecords(new Command.RecordsInLog());
+            replica.partition().metadata().changeRecords(new Command.RecordsInLog());
         }
     }
 
@@ -407,7 +410,7 @@ public final class IndexMaintenance implements FeedHost {
 
     @Override
     public Records records() {
-        return replica.partition().records();
+        return replica.partition().committed().records();
     }
 
     @Override
@@ -422,7 +425,9 @@ public final class IndexMaintenance implements FeedHost {
 
     @Override
     public void trim(long upToLsn, long upToBytes) {
-        replica.partition().changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
+        replica.partition()
+                .metadata()
+                .changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
     }
 
     @Override

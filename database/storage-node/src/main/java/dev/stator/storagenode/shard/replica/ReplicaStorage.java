@@ -406,7 +406,7 @@ public final class ReplicaStorage implements PartitionHost {
     private void loseItems() {
         isVoid = true;
         host.forgetSplits(replica);
-        partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
+        partition.committed().endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
         changes.itemsLost();
         partition.close();
         wakeReads();

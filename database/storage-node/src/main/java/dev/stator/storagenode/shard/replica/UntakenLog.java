@@ -76,7 +76,7 @@ final class UntakenLog {
 
     private long freeLsn() {
         return replica.isUsable()
-                ? Math.max(releasedLsn, replica.partition().records().neededAboveLsn())
+                ? Math.max(releasedLsn, replica.partition().committed().records().neededAboveLsn())
                 : Long.MAX_VALUE;
     }
 

@@ -25,7 +25,8 @@ record CountedReplica(HostedReplica replica) implements Census.Subject {
 
     @Override
     public long appliedLsn() {
-        return Math.min(replica.partition().appliedLsn(), replica.partition().changedLsn());
+        return Math.min(
+                replica.partition().appliedLsn(), replica.partition().committed().changedLsn());
     }
 
     @Override

@@ -163,7 +163,11 @@ public final class Reports {
             HostedReplica parent = byGroup.get(group);
             return parent == null || shard.port().featureLevel() < FeatureLevel.SPLITS_ANNOUNCED
                     ? Optional.empty()
-                    : parent.partition().splits().last().map(split -> made(parent, split));
+                    : parent.partition()
+                            .committed()
+                            .splits()
+                            .last()
+                            .map(split -> made(parent, split));
         }
 
         @Override

@@ -48,7 +48,7 @@ final class Copies {
     /** Called right after the store was given the batch of an entry of the scrub. */
     void onScrubEntry(HostedReplica replica) {
         Optional.ofNullable(copies.remove(replica.id())).ifPresent(Copy::close);
-        if (!replica.partition().scrub().comparesReplicas()) {
+        if (!replica.partition().committed().scrub().comparesReplicas()) {
             return;
         }
         if (copies.size() == COPIES_MAX) {

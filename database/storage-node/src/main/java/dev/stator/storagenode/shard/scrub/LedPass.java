@@ -90,7 +90,7 @@ final class LedPass {
         return archive.holdsBack()
                 && (shard.nowNanos() - loggedNanos < MOVED_NANOS
                         || !progress.cursor().key().equals(Digester.END)
-                        || archive.checkedState().equals(replica.partition().scrub()));
+                        || archive.checkedState().equals(replica.partition().committed().scrub()));
     }
 
     /** Compares earlier steps with the archive, also between steps. */
@@ -121,7 +121,7 @@ final class LedPass {
                 isAtEnd && !indexes.moveToNextIndex()
                         ? progress.state().end(shard.port().wallClockMillis())
                         : archive.checkedState();
-        if (replica.partition().proposeScrub(next, () -> onCommitted(next))) {
+        if (replica.partition().metadata().proposeScrub(next, () -> onCommitted(next))) {
             phase = Phase.LOGGING;
             loggedNanos = shard.nowNanos();
             commitByNanos = shard.nowNanos() + COMMIT_LEASES * shard.timing().leaseNanos();
@@ -144,7 +144,7 @@ final class LedPass {
             step =
                     new Step(
                             replica.partition().descriptor(),
-                            replica.partition().changedLsn(),
+                            replica.partition().committed().changedLsn(),
                             lsn,
                             rangeBytes);
         }

@@ -97,7 +97,7 @@ public final class Scrubber {
 
     /** Called right after the store was given the batch of a committed entry. */
     public void onTaken(HostedReplica replica, long lsn, StoreBatch batch) {
-        if (replica.partition().changedLsn() != lsn) {
+        if (replica.partition().committed().changedLsn() != lsn) {
             copies.onScrubEntry(replica);
             if (stepping != null) {
                 stepping.onScrubEntry(replica, lsn);
@@ -188,7 +188,7 @@ public final class Scrubber {
                 && schedule()
                         .isDue(
                                 replica.id(),
-                                replica.partition().scrub(),
+                                replica.partition().committed().scrub(),
                                 shard.port().wallClockMillis(),
                                 knownMillis(replica));
     }
@@ -230,7 +230,9 @@ public final class Scrubber {
             if (replica != null && serves(replica)) {
                 LedPass present = passes.get(replica.id());
                 ScrubState state =
-                        present == null ? replica.partition().scrub() : present.progress().state();
+                        present == null
+                                ? replica.partition().committed().scrub()
+                                : present.progress().state();
                 if (state.lastPass() <= order.getValue()) {
                     return lead(replica, begin(state, true));
                 } else if (present != null) {
@@ -247,7 +249,7 @@ public final class Scrubber {
         while (!due.isEmpty() && passes.size() < PASSES_MAX) {
             HostedReplica replica = replicas.get(due.removeFirst());
             if (replica != null && isDue(replica)) {
-                ScrubState state = replica.partition().scrub();
+                ScrubState state = replica.partition().committed().scrub();
                 return lead(replica, state.running().isPresent() ? state : begin(state, false));
             }
         }
@@ -286,7 +288,7 @@ public final class Scrubber {
         for (GroupId group : groups) {
             HostedReplica replica = replicas.get(group);
             if (replica != null && replica.isUsable()) {
-                ScrubState state = replica.partition().scrub();
+                ScrubState state = replica.partition().committed().scrub();
                 long ageMillis =
                         isOn() ? schedule().ageMillis(state, nowMillis, knownMillis(replica)) : 0;
                 reports.add(

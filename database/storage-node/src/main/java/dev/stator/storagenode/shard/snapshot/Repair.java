@@ -331,7 +331,7 @@ final class Repair {
                     rows.subMap(found.range().from(), found.range().to()).values().stream()
                             .filter(StoreWrite.Put.class::isInstance)
                             .toList();
-            shard.port().repairStore(partition.replacing(found.range(), puts));
+            shard.port().repairStore(partition.committed().replacing(found.range(), puts));
             if (healed != null) {
                 partition.distrustCache();
             }

@@ -206,7 +206,7 @@ final class SnapshotTransfer {
         long bytes = StoreWrite.sizeBytes(piece.writes());
         pace.spendOnSending(bytes, shard.nowNanos());
         allRead = piece.isLast();
-        Optional<LogEntry> end = replica.partition().endOfChanges();
+        Optional<LogEntry> end = replica.partition().committed().endOfChanges();
         if (allRead && end.isPresent()) {
             // The receiver's change log begins after the snapshot. The stream records up to there
             // must survive a crash here, after which this replica may never apply them again.

@@ -178,6 +178,7 @@ public final class SplitApplier {
 
     private Optional<HostedReplica> uncutChild(HostedReplica parent) {
         return parent.partition()
+                .committed()
                 .splits()
                 .last()
                 .filter(last -> parent.group().baseLsn() < last.lsn())

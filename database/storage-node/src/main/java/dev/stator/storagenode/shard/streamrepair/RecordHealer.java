@@ -111,7 +111,8 @@ public final class RecordHealer {
     private boolean hasGap(HostedReplica replica) {
         return replica.isUsable()
                 && !gaps(replica).isEmpty()
-                && (replica.partition().endOfChanges().isPresent() || isBehindGap(replica));
+                && (replica.partition().committed().endOfChanges().isPresent()
+                        || isBehindGap(replica));
     }
 
     private List<Gap> gaps(HostedReplica replica) {

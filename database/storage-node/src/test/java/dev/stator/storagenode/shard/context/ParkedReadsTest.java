@@ -101,7 +101,7 @@ class ParkedReadsTest extends ServingFixture {
         long before = lastLsn();
         read(before, 3_000);
 
-        partition().proposeScrub(partition().scrub(), () -> {});
+        partition().metadata().proposeScrub(partition().committed().scrub(), () -> {});
         holdAll(B, C);
 
         assertThat(lastLsn()).isGreaterThan(before);
@@ -129,7 +129,7 @@ class ParkedReadsTest extends ServingFixture {
         StreamBounds open = partition().tableCatalog().orElseThrow().stream().orElseThrow();
         read(lastLsn(), 3_000);
 
-        partition().endStreamShard(open, lastLsn() + 1, () -> {});
+        partition().metadata().endStreamShard(open, lastLsn() + 1, () -> {});
         holdAll(B, C);
 
         assertThat(answers()).containsExactly(new PartitionResponse.StreamShardEnded());

@@ -239,7 +239,7 @@ class WriteCallsTest extends ServingFixture {
     void eachWriteIsToldItsIndexUnits() {
         var table = SampleTables.indexed(SampleTables.active("orders", 1, 1), 9, 1);
         Partition partition = replicas().member(GROUP).orElseThrow().partition();
-        partition.defineTable(1, TableDefinition.of(table), () -> {});
+        partition.metadata().defineTable(1, TableDefinition.of(table), () -> {});
         holdAll(B, C);
         batch(put("a"), failing("b"));
         readAll();

@@ -1,0 +1,130 @@
+package dev.stator.storagenode.partition;
+
+import dev.stator.model.table.TableDefinition;
+import dev.stator.protocol.format.Command;
+import dev.stator.protocol.format.CommandCodec;
+import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.scrub.ScrubState;
+import dev.stator.protocol.streams.StreamBounds;
+import dev.stator.replication.Invariants;
+import java.util.Optional;
+
+/**
+ * Proposes changes of a partition's metadata: its copy of the table record, its stream shards, the
+ * change records that it keeps, and the state of its scrub. Nothing is queued here. A change that
+ * this replica cannot propose at once is dropped, and its caller retries.
+ */
+public final class MetadataProposer {
+    private final Serving serving;
+    private final OwnCommands ownCommands;
+    private final TableRules rules;
+    private final Writes writes;
+
+    private boolean changesRecords;
+
+    MetadataProposer(Serving serving, OwnCommands ownCommands, TableRules rules, Writes writes) {
+        this.serving = serving;
+        this.ownCommands = ownCommands;
+        this.rules = rules;
+        this.writes = writes;
+    }
+
+    /**
+     * Takes over what the table is like.
+     *
+     * @param version of the table's record that says so
+     * @param known called when the partition knows them, or a later version; not where it cannot
+     *     take them now
+     */
+    public void defineTable(long version, TableDefinition definition, Runnable known) {
+        if (!serving.servesAll() || !rules.settled()) {
+            return;
+        }
+        if (rules.knows(version)) {
+            known.run();
+            return;
+        }
+        long evaluatedLsn =
+                Math.max(
+                        serving.ballotStartLsn(),
+                        Math.max(writes.lastProposedLsn(), ownCommands.lastLsn()));
+        propose(rules.next(version, definition, evaluatedLsn), known);
+    }
+
+    /**
+     * Ends the last shard of the table's stream, and begins another one.
+     *
+     * @param shard as auto-admin knows it
+     * @param nextLsn what is proposed next has this LSN
+     * @param known called when there is a later shard than that; not where none can be made now
+     */
+    public void endStreamShard(StreamBounds shard, long nextLsn, Runnable known) {
+        if (!serving.servesAll() || !rules.settled()) {
+            return;
+        }
+        Optional<TableCatalog> next = rules.withStreamShardEnded(shard, nextLsn);
+        if (next.isEmpty()) {
+            known.run();
+        } else if (propose(next.get(), known)) {
+            Invariants.check(
+                    ownCommands.lastLsn() == nextLsn,
+                    "a shard begins elsewhere than its entry says",
+                    ownCommands.lastLsn(),
+                    nextLsn);
+        }
+    }
+
+    private boolean propose(TableCatalog next, Runnable known) {
+        boolean taken =
+                ownCommands.propose(
+                        CommandCodec.encode(rules.defining(next)),
+                        new OwnCommands.Outcome() {
+                            @Override
+                            public void applied() {
+                                rules.applied();
+                                known.run();
+                            }
+                        });
+        if (taken) {
+            rules.proposed(next);
+        }
+        return taken;
+    }
+
+    /**
+     * Proposes which change records are kept, or where, if this replica leads and nothing of the
+     * kind is under way.
+     */
+    public void changeRecords(Command command) {
+        if (changesRecords || !serving.servesAll()) {
+            return;
+        }
+        changesRecords =
+                ownCommands.propose(
+                        CommandCodec.encode(command),
+                        new OwnCommands.Outcome() {
+                            @Override
+                            public void committed() {
+                                changesRecords = false;
+                            }
+                        });
+    }
+
+    /** Proposes the next state of the scrub. Returns false if the log does not take it now. */
+    public boolean proposeScrub(ScrubState next, Runnable committed) {
+        return serving.servesAll()
+                && ownCommands.propose(
+                        CommandCodec.encode(new Command.Scrubbed(next)),
+                        new OwnCommands.Outcome() {
+                            @Override
+                            public void committed() {
+                                committed.run();
+                            }
+                        });
+    }
+
+    /** Forgets the proposal under way, because the leadership is lost. */
+    void abandon() {
+        changesRecords = false;
+    }
+}
