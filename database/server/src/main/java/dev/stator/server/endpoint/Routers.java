@@ -143,8 +143,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      *
      * @param changed is run, by any thread, when a router has written a mapping
      */
-    public Routers offering(
-            FunctionCatalog functions, Optional<Buckets> buckets, Runnable changed) {
+    public void offering(FunctionCatalog functions, Optional<Buckets> buckets, Runnable changed) {
         triggerRules =
                 new TriggerRules(
                         functions::concurrency,
@@ -153,7 +152,6 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                         functions::queuesOf,
                         EventFilter::problemOf,
                         changed);
-        return this;
     }
 
     /**

@@ -83,6 +83,7 @@ public enum Activity {
             "dev.stator.protocol.alarms.",
             "dev.stator.server.startup.join.",
             "dev.stator.bootstrap.join.",
+            "dev.stator.server.startup.background.",
             "dev.stator.server.startup.embedded.",
             "dev.stator.server.startup.process.",
             "dev.stator.protocol.scheduling."),

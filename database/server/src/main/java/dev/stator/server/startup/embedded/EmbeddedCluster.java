@@ -148,8 +148,7 @@ public final class EmbeddedCluster implements RunningServer {
 
     private Optional<MetricsEndpoint> tellMetrics(Settings settings) throws StartException {
         ProcessMetrics own =
-                new ProcessMetrics(
-                        http, all -> regions.forEach(region -> region.addMetrics(all, http)));
+                new ProcessMetrics(http, all -> regions.forEach(region -> region.addMetrics(all)));
         regions.forEach(region -> region.diagnoseBy(own));
         Optional<Endpoint> endpoint = settings.get(Setting.METRICS);
         return endpoint.isPresent() ? Optional.of(own.listen(endpoint.get())) : Optional.empty();

@@ -13,19 +13,12 @@ import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
-import dev.stator.server.monitoring.ArchiveMetrics;
-import dev.stator.server.monitoring.CertificateMetrics;
-import dev.stator.server.monitoring.FaultWatch;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
-import dev.stator.server.monitoring.MetricRecorder;
 import dev.stator.server.monitoring.OutageWatch;
 import dev.stator.server.monitoring.ProcessMetrics;
-import dev.stator.server.monitoring.ScrubMetrics;
-import dev.stator.server.monitoring.StoreMetrics;
 import dev.stator.server.monitoring.availability.Diagnostics;
 import dev.stator.server.monitoring.availability.Watch;
-import dev.stator.server.monitoring.availability.WatchMetrics;
 import dev.stator.server.monitoring.metrics.Scrape;
 import dev.stator.server.roles.archive.ProcessArchive;
 import dev.stator.server.roles.buckets.Buckets;
@@ -43,7 +36,8 @@ import dev.stator.server.roles.runtime.RouterCaches;
 import dev.stator.server.roles.runtime.RouterClocks;
 import dev.stator.server.roles.runtime.SharedClock;
 import dev.stator.server.roles.triggers.FunctionCatalog;
-import dev.stator.server.roles.triggers.Triggers;
+import dev.stator.server.startup.background.BackgroundParts;
+import dev.stator.server.startup.background.Monitors;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailure;
 import dev.stator.server.startup.launch.StartFailures;
@@ -80,12 +74,12 @@ final class EmbeddedRegion {
     private final DefaultEventLoop watchLoop = new DefaultEventLoop();
     private final Watch watch;
     private final OutageWatch outages;
-    private final RegionLinks link;
     private final Genesis genesis;
     private final Routers routers;
-    private final Triggers triggers;
+    private final BackgroundParts background;
     private @Nullable EmbeddedNodes nodes;
     private @Nullable HealthWatch health;
+    private @Nullable Monitors monitors;
 
     /** What the regions of a process share. */
     record Host(
@@ -105,39 +99,32 @@ final class EmbeddedRegion {
         genesis = zones.open();
         routers =
                 new Routers(
-                                genesis.nodes().getFirst().node(),
-                                genesis.nodes(),
-                                plan.access(),
-                                true,
-                                this::sendOfRouter,
-                                () -> RouterClocks.of(host.clock.get()),
-                                throttling,
-                                () -> FeatureLevel.HIGHEST,
-                                host.memory)
-                        .offering(functions, host.buckets, this::mappingChanged);
-        link =
-                new RegionLinks(
-                        plan.access().regionName(),
-                        plan.data() instanceof DataLocation.Directory(Path root)
-                                ? Site.ofDirectory(root)
-                                : Site.unique(),
-                        plan.peers(),
-                        host.memory,
+                        genesis.nodes().getFirst().node(),
+                        genesis.nodes(),
+                        plan.access(),
+                        true,
+                        this::sendOfRouter,
+                        () -> RouterClocks.of(host.clock.get()),
+                        throttling,
                         () -> FeatureLevel.HIGHEST,
-                        routers::ofLink);
-        routers.use(link::peersFor);
+                        host.memory);
+        Site site =
+                plan.data() instanceof DataLocation.Directory(Path root)
+                        ? Site.ofDirectory(root)
+                        : Site.unique();
+        background =
+                BackgroundParts.create(
+                        routers,
+                        new BackgroundParts.Environment(
+                                Optional.empty(),
+                                plan.access().regionName(),
+                                site,
+                                plan.peers(),
+                                functions,
+                                host.buckets,
+                                host.memory,
+                                () -> FeatureLevel.HIGHEST));
         transport.routeRoutersTo(routers);
-        triggers =
-                new Triggers(
-                        functions,
-                        host.buckets,
-                        host.memory,
-                        () -> FeatureLevel.HIGHEST,
-                        routers::ofTriggers);
-    }
-
-    private void mappingChanged() {
-        triggers.look();
     }
 
     private void sendOfRouter(Envelope envelope) {
@@ -153,7 +140,7 @@ final class EmbeddedRegion {
     }
 
     RegionLinks link() {
-        return link;
+        return background.link();
     }
 
     /** Returns the current nodes. A restarted node replaces its predecessor. */
@@ -189,6 +176,16 @@ final class EmbeddedRegion {
                         nodes(),
                         hearing,
                         (request, then) -> routers.administer(watchLoop, request, then));
+        var monitored =
+                new Monitors.Monitored(
+                        nodes(),
+                        routers,
+                        http,
+                        background.all(),
+                        Optional.of(archive),
+                        host.memory,
+                        _ -> {});
+        monitors = new Monitors(watch, health(), monitored);
     }
 
     /**
@@ -225,8 +222,8 @@ final class EmbeddedRegion {
         routers.awaitReadiness();
         Objects.requireNonNull(nodes).awaitLevel();
         health().start();
-        triggers.start(Optional.empty()); // A seed waits until its triggers read.
-        link.start(); // It also waits for its replicas.
+        // A seed waits until its triggers read, and for its replicas.
+        background.all().forEach(part -> part.start().run());
     }
 
     /**
@@ -269,14 +266,7 @@ final class EmbeddedRegion {
     void startWatch(ClientListener http, Endpoint bound, int index) {
         http.server().countInto(index, watch.measures());
         outages.start(health(), _ -> false, false);
-        MetricRecorder recorder = new MetricRecorder(health(), bound, host.memory, startedNanos);
-        watch.answerMetricsWith(recorder::answer);
-        watch.alarms().add(triggers::conditions);
-        watch.alarms().add(link::conditions);
-        watch.alarms().add(http.audit()::conditions);
-        watch.alarms().add(http.keys()::conditions);
-        watch.alarms().add(() -> routers.lookAtPolicies(watchLoop));
-        watch.alarms().add(new FaultWatch(health(), all -> addFaults(all, http), recorder));
+        Objects.requireNonNull(monitors).registerAlarms(bound, startedNanos, watchLoop);
         watch.start(
                 new Watch.Place(
                         plan.directory().map(path -> path.resolve(Watch.DIRECTORY)),
@@ -287,20 +277,9 @@ final class EmbeddedRegion {
                 host.settings.get(Setting.ALARM_WEBHOOKS));
     }
 
-    void addMetrics(Scrape ofProcess, ClientListener http) {
+    void addMetrics(Scrape ofProcess) {
         Scrape all = plan.name().map(ofProcess::inRegion).orElse(ofProcess);
-        ProcessMetrics.addNodes(all, health(), List.copyOf(zones.lost().keySet()));
-        StoreMetrics.addTo(all, nodes(), host.memory);
-        WatchMetrics.addTo(all, watch);
-        triggers.addTo(all);
-        link.addTo(all);
-        addFaults(all, http);
-    }
-
-    private void addFaults(Scrape all, ClientListener http) {
-        CertificateMetrics.addTo(all, http);
-        ScrubMetrics.addTo(all, nodes());
-        ArchiveMetrics.addTo(all, nodes(), archive.counts());
+        Objects.requireNonNull(monitors).addTo(all, List.copyOf(zones.lost().keySet()));
     }
 
     List<String> warnings() {
@@ -315,11 +294,9 @@ final class EmbeddedRegion {
     void stopConsumers() {
         outages.close();
         if (!host.settings.get(Setting.IN_MEMORY)) {
-            triggers.handOver();
-            link.handOver();
+            background.all().forEach(part -> part.drain().run());
         }
-        triggers.close();
-        link.close();
+        background.all().forEach(part -> part.stop().run());
         Optional.ofNullable(health).ifPresent(HealthWatch::close);
         watchLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }

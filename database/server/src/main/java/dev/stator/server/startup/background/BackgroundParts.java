@@ -1,0 +1,78 @@
+package dev.stator.server.startup.background;
+
+import dev.stator.server.config.PeerEntry;
+import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.endpoint.Routers;
+import dev.stator.server.roles.buckets.Buckets;
+import dev.stator.server.roles.globaltables.RegionLinks;
+import dev.stator.server.roles.globaltables.Site;
+import dev.stator.server.roles.triggers.FunctionCatalog;
+import dev.stator.server.roles.triggers.Triggers;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+
+/**
+ * The one list of the background parts. {@code stator node} and {@code stator start} start and stop
+ * whatever it holds, and {@link Monitors} reads the metrics and alarms of each part.
+ *
+ * @param all the parts, in the order in which they stop
+ * @param link the part that connects the regions, which the client port needs too
+ */
+public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
+    /**
+     * What the parts use of their process.
+     *
+     * @param node the node's name; empty if the process is the whole cluster
+     * @param featureLevel supplies the level in force
+     */
+    public record Environment(
+            Optional<String> node,
+            String region,
+            Site site,
+            List<PeerEntry> peers,
+            FunctionCatalog functions,
+            Optional<Buckets> buckets,
+            MemoryBudget memory,
+            IntSupplier featureLevel) {}
+
+    /**
+     * Creates the parts and connects them to the routers, which must not have had a request yet.
+     */
+    public static BackgroundParts create(Routers routers, Environment process) {
+        var link =
+                new RegionLinks(
+                        process.region,
+                        process.site,
+                        process.peers,
+                        process.memory,
+                        process.featureLevel,
+                        routers::ofLink);
+        routers.use(link::peersFor);
+
+        var triggers =
+                new Triggers(
+                        process.functions,
+                        process.buckets,
+                        process.memory,
+                        process.featureLevel,
+                        routers::ofTriggers);
+        routers.offering(process.functions, process.buckets, triggers::look);
+
+        List<BackgroundPart> all =
+                List.of(
+                        new BackgroundPart(
+                                () -> triggers.start(process.node),
+                                triggers::handOver,
+                                triggers::close,
+                                triggers::addTo,
+                                triggers::conditions),
+                        new BackgroundPart(
+                                link::start,
+                                link::handOver,
+                                link::close,
+                                link::addTo,
+                                link::conditions));
+        return new BackgroundParts(all, link);
+    }
+}

@@ -1,0 +1,369 @@
+package dev.stator.server.startup.process;
+
+import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.join.ClusterEntry;
+import dev.stator.bootstrap.join.KnownNodes;
+import dev.stator.protocol.admin.AdminRequest;
+import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
+import dev.stator.protocol.messages.AdminMessage.AdminCall;
+import dev.stator.protocol.messages.CanaryMessage;
+import dev.stator.protocol.messages.Compatibility;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.relay.Relay;
+import dev.stator.protocol.tables.TableCaching;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+import dev.stator.server.config.Setting;
+import dev.stator.server.config.Settings;
+import dev.stator.server.endpoint.AccessKeys;
+import dev.stator.server.endpoint.Routers;
+import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.availability.Watch;
+import dev.stator.server.monitoring.canary.Canaries;
+import dev.stator.server.network.rpc.AnnouncedLevels;
+import dev.stator.server.network.rpc.RpcServer;
+import dev.stator.server.network.rpc.RpcTransport;
+import dev.stator.server.network.rpc.WallClocks;
+import dev.stator.server.roles.node.NodeRuntime;
+import dev.stator.server.roles.node.ShardCount;
+import dev.stator.server.roles.runtime.JobPorts;
+import dev.stator.server.roles.runtime.KnownThrottling;
+import dev.stator.server.roles.runtime.MonotonicClock;
+import dev.stator.server.roles.runtime.NodePlan;
+import dev.stator.server.roles.runtime.RouterCaches;
+import dev.stator.server.roles.runtime.RouterClocks;
+import dev.stator.server.startup.directory.NodeFiles;
+import dev.stator.server.startup.join.NodeStart;
+import dev.stator.server.startup.join.OwnEntry;
+import dev.stator.storageengine.store.SharedVectorCache;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Connects the roles of one node to its cluster. It delivers each message to its role, and passes
+ * on each change of the list of nodes and of the feature level.
+ *
+ * <p>The roles send through the transport, and the transport delivers to the roles, so one of them
+ * must exist first. Opening the stores can also take long. A member therefore has two states:
+ *
+ * <pre>
+ * opening  the transport and the routers exist; messages for the runtime are dropped
+ * started  the runtime and the canaries exist too, and other nodes are connected
+ * </pre>
+ *
+ * <p>The transport gets no address and accepts no message of another node before {@link #start}. So
+ * no other node records this incarnation until then, and a failed start can still be undone.
+ *
+ * <p>One thread opens and starts a member. Messages and changes arrive on any thread.
+ */
+final class ClusterMember {
+    /** The parts of the network that run before the node belongs to a cluster. */
+    record Connectivity(RpcServer rpc, RpcTransport.Io io, SilentNodes silentNodes) {}
+
+    private record StartedRoles(NodeRuntime runtime, Optional<Canaries> canaries) {}
+
+    private final NodeResources resources;
+    private final Settings settings;
+    private final Connectivity network;
+    private final NodeFiles files;
+    private final NodeId self;
+    private final Genesis genesis;
+    private final KnownNodes nodes;
+    private final Consumer<String> stop;
+    private final AnnouncedLevels levels;
+    private final RpcTransport direct;
+    private final RelayingTransport relaying;
+    private final KnownThrottling throttling;
+    private final Routers routers;
+    private final RouterComparison comparison;
+    private final List<Runnable> levelListeners = new CopyOnWriteArrayList<>();
+    private volatile Optional<StartedRoles> started = Optional.empty();
+
+    /**
+     * Starts nothing and sends nothing.
+     *
+     * @param stop receives the reason when the process must end
+     */
+    ClusterMember(
+            NodeResources resources,
+            Connectivity network,
+            NodeFiles files,
+            ClusterEntry.Entered entered,
+            Consumer<String> stop) {
+        this.resources = resources;
+        this.settings = resources.config().settings();
+        this.network = network;
+        this.files = files;
+        this.self = files.nodeId();
+        this.genesis = entered.genesis();
+        this.nodes = entered.nodes();
+        this.stop = stop;
+        // The configuration may hold the level back, but not below the directory's level.
+        int offered = Math.max(settings.get(Setting.FEATURE_LEVEL), files.featureLevel());
+        levels = new AnnouncedLevels(offered, files.featureLevel(), this::raise);
+        throttling = new KnownThrottling(settings.get(Setting.THROTTLING), levels::inForce);
+        WallClocks clocks = network.io.clocks();
+        routers =
+                new Routers(
+                                self,
+                                nodes.present().nodes(),
+                                resources.config().access(),
+                                false,
+                                this::sendFromRouter,
+                                () ->
+                                        new RouterClocks(
+                                                new MonotonicClock()::nanos, clocks::agreedMillis),
+                                throttling,
+                                levels::inForce,
+                                resources.memory())
+                        .across(settings.get(Setting.ZONE_ROUND_TRIP_MILLIS));
+        var place =
+                new RpcTransport.Place(
+                        genesis.clusterId(),
+                        self,
+                        files.runs(),
+                        levels,
+                        ShardCount.ofNode(genesis));
+        direct =
+                new RpcTransport(
+                        place,
+                        Map.of(),
+                        network.io,
+                        envelope -> deliver(envelope, 0),
+                        new Losses());
+        var callers = new Relay.Callers(routers::undelivered, routers::giveUp);
+        relaying =
+                new RelayingTransport(self, direct, levels::inForce, network.silentNodes, callers);
+        comparison = new RouterComparison(self, genesis.clusterId(), settings, direct);
+    }
+
+    /** Starts the relay's ticks, and returns what closes the connections to other nodes. */
+    AutoCloseable startTransport() {
+        network.io
+                .group()
+                .scheduleWithFixedDelay(
+                        relaying::tick, 0, Relay.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        return direct;
+    }
+
+    /** Opens the stores. The caller passes the runtime to {@link #start}, and closes it. */
+    NodeRuntime openRuntime(NodeThreads threads) throws IOException {
+        var news =
+                new NodeNews(
+                        levels, direct, nodes, network.io.clocks(), throttling, this::isWithdrawn);
+        return new NodeRuntime(
+                new NodePlan(
+                        resources.config().name(),
+                        self,
+                        genesis.nodes(),
+                        ShardCount.ofNode(genesis),
+                        Timing.across(settings.get(Setting.ZONE_ROUND_TRIP_MILLIS)),
+                        new RouterCaches(
+                                routers::tablesChanged, TableCaching.CACHES_ELSEWHERE_NANOS),
+                        Optional.empty(),
+                        news,
+                        resources.memory(),
+                        settings,
+                        resources.archive().map(opened -> opened.accessOf(genesis.clusterId())),
+                        new JobPorts(routers.loads(threads.rpc().next()), resources.buckets()),
+                        throttling,
+                        routers.meter(),
+                        SharedVectorCache.soft(resources.memory().vectorCacheBytes())),
+                files,
+                relaying,
+                threads.ofLoops(),
+                this::nodeFailed);
+    }
+
+    /**
+     * Starts to take part in the cluster, and returns what stops the updates of this node's entry.
+     */
+    AutoCloseable start(NodeRuntime runtime, NodeStart entry) {
+        ClusterNode place = entry.config().entryOf(self).inRack(resources.config().self().rack());
+        var host =
+                new Canaries.Host(
+                        place,
+                        direct,
+                        levels::inForce,
+                        this::administer,
+                        resources.watch().measures());
+        Optional<Canaries> canaries =
+                settings.get(Setting.CANARIES) ? Optional.of(new Canaries(host)) : Optional.empty();
+        var roles = new StartedRoles(runtime, canaries);
+        started = Optional.of(roles);
+        runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
+        nodes.follow(present -> know(present, roles, entry));
+        network.rpc.hasShards(ShardCount.ofNode(genesis));
+        network.rpc.onMessage(
+                genesis.clusterId(),
+                self,
+                direct.redialing(relaying.following(runtime::admit)),
+                this::receive,
+                levels);
+        runtime.start();
+        return new OwnEntry(place, nodes, levels::inForce, this::administer)
+                .startIn(network.io.group().next());
+    }
+
+    Routers routers() {
+        return routers;
+    }
+
+    /** Returns empty until the member has started. */
+    Optional<NodeRuntime> runtime() {
+        return started.map(StartedRoles::runtime);
+    }
+
+    Optional<Canaries> canaries() {
+        return started.flatMap(StartedRoles::canaries);
+    }
+
+    boolean isWithdrawn() {
+        return canaries().filter(Canaries::isWithdrawn).isPresent();
+    }
+
+    int featureLevel() {
+        return levels.inForce();
+    }
+
+    /** Runs the listener each time that this node has adopted a higher feature level. */
+    void onHigherLevel(Runnable listener) {
+        levelListeners.add(listener);
+    }
+
+    /** Returns a live view of which nodes this one reaches. */
+    Hearing reachability() {
+        return new Hearing(
+                nodes::present,
+                other -> other.equals(self) || network.silentNodes.hears(other),
+                relaying::isRelayed);
+    }
+
+    /** Sends a request to the control plane. */
+    void administer(AdminRequest request, Consumer<AdminResponse> then) {
+        routers.administer(network.io.group().next(), request, then);
+    }
+
+    /**
+     * Returns how the credentials and audit settings of the routers differ. One thread calls it.
+     */
+    List<Condition> compareRouters(AccessKeys keys) {
+        return comparison.look(
+                keys.identities().digest(),
+                nodes.present().nodes(),
+                levels.inForce(),
+                System.nanoTime());
+    }
+
+    void linkLost(NodeId other) {
+        relaying.linkLost(other);
+    }
+
+    /** Passes a new list of nodes to all parts, or stops the process if this node was removed. */
+    private void know(NodeList present, StartedRoles roles, NodeStart entry) {
+        if (present.find(self).isEmpty()) {
+            stop.accept("the node was taken out of the cluster");
+            return;
+        }
+        direct.become(entry.addressesOfOthers(present, self));
+        relaying.know(present.nodes());
+        routers.know(present.nodes());
+        roles.runtime.know(present);
+        roles.canaries.ifPresent(part -> part.know(present.nodes()));
+    }
+
+    /**
+     * Adopts a higher feature level. The directory records it before anything of that level is
+     * written, and the other nodes hear of it before they get such a message. So a loop waits for
+     * the disk once for each level.
+     */
+    private void raise(int level) {
+        runtime().ifPresent(runtime -> runtime.raise(level));
+        direct.tellLevels();
+        network.io.tls().ifPresent(tls -> tls.levelInForce(level));
+        levelListeners.forEach(Runnable::run);
+    }
+
+    private void sendFromRouter(Envelope envelope) {
+        relaying.send(Compatibility.ofRouter(envelope, levels.inForce()));
+    }
+
+    /** Handles a message from another node. */
+    private void receive(Envelope envelope, int wireBytes) {
+        Envelope forRole = relaying.receive(envelope);
+        if (forRole != null) {
+            deliver(forRole, wireBytes);
+        }
+    }
+
+    private void deliver(Envelope envelope, int wireBytes) {
+        if (envelope.to().role() == Address.Role.ROUTER) {
+            routers.deliver(envelope);
+        } else if (envelope.message() instanceof CanaryMessage message) {
+            canaries().ifPresent(own -> own.receive(envelope.from().node(), message));
+        } else if (envelope.message() instanceof Message.OfRouterSettings told) {
+            comparison.receive(envelope.from().node(), told, System.nanoTime());
+        } else if (Watch.isAsked(envelope)) {
+            resources.watch().answer(envelope, relaying);
+        } else {
+            started.ifPresent(roles -> roles.runtime.deliver(envelope, wireBytes));
+        }
+    }
+
+    private final class Losses implements RpcTransport.Losses {
+        @Override
+        public void undelivered(Envelope envelope) {
+            relaying.undelivered(envelope);
+        }
+
+        /** Answers a request that an older node cannot read, on behalf of that node. */
+        @Override
+        public void notUnderstood(Envelope envelope) {
+            if (envelope.message() instanceof AdminCall(long callId, var request)) {
+                deliver(
+                        new Envelope(
+                                envelope.to(),
+                                envelope.from(),
+                                new AdminAnswer(callId, Compatibility.answerOfOlder(request))),
+                        0);
+            } else {
+                undelivered(envelope);
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId lost) {
+            linkLost(lost);
+        }
+
+        @Override
+        public void forgetful(String reason) {
+            runtime()
+                    .ifPresent(
+                            runtime -> Thread.ofVirtual().start(() -> runtime.forgetful(reason)));
+        }
+
+        @Override
+        public void duplicate(String reason) {
+            stop.accept(reason + ": delete the copy that is not needed");
+        }
+    }
+
+    private void nodeFailed(Throwable cause) {
+        stop.accept(
+                "the node has stopped: "
+                        + (cause instanceof UncheckedIOException ? cause.getMessage() : cause));
+    }
+}
