@@ -25,6 +25,8 @@ public enum Activity {
             "response",
             "dev.stator.server.endpoint.http.Response",
             "dev.stator.server.endpoint.http.HttpResponses",
+            "dev.stator.server.endpoint.http.JsonFormat",
+            "dev.stator.server.endpoint.http.RequestAccounting",
             "dev.stator.server.endpoint.http.Exchange"),
     HTTP("HTTP", "dev.stator.server.endpoint.http.", "io.netty."),
     OPERATION(

@@ -23,12 +23,18 @@ public class ApiCall implements Router.Requester {
     private final ApiRequest request;
     private final CallerIdentity caller;
     private final Exchange exchange;
+    private final boolean isProbe;
 
     ApiCall(ApiRequest request, CallerIdentity caller, Exchange exchange) {
+        this(request, caller, exchange, false);
+    }
+
+    private ApiCall(ApiRequest request, CallerIdentity caller, Exchange exchange, boolean isProbe) {
         this.request = request;
         this.caller = caller;
         this.exchange = exchange;
-        exchange.begins(request, caller);
+        this.isProbe = isProbe;
+        exchange.audit().begins(request, caller);
     }
 
     /** A further call within the same HTTP request. */
@@ -36,6 +42,11 @@ public class ApiCall implements Router.Requester {
         this.request = request;
         this.caller = caller;
         this.exchange = outer.exchange;
+        this.isProbe = outer.isProbe;
+    }
+
+    static ApiCall probe(ApiRequest request, CallerIdentity caller, Exchange exchange) {
+        return new ApiCall(request, caller, exchange, true);
     }
 
     /** Returns this call with a change of its answer. It must be no dry run. */
@@ -58,7 +69,7 @@ public class ApiCall implements Router.Requester {
 
     /** Whether it only asks if requests can be served; any answer says that they can. */
     public boolean isProbe() {
-        return exchange.isAboutReadiness();
+        return isProbe;
     }
 
     public CallerIdentity caller() {
@@ -66,17 +77,17 @@ public class ApiCall implements Router.Requester {
     }
 
     public Caller.Connection connection() {
-        return exchange.source();
+        return exchange.head().source();
     }
 
     /** Of the regions behind one port, it counts for that of this index rather than the first. */
     public void countsForRegion(int index) {
-        exchange.countsForRegion(index);
+        exchange.accounting().countsForRegion(index);
     }
 
     /** As the client is told it: 52 letters and digits. */
     String requestId() {
-        return exchange.requestId().toString();
+        return exchange.head().requestId().toString();
     }
 
     LoopContext loop() {
@@ -95,8 +106,8 @@ public class ApiCall implements Router.Requester {
 
     @Override
     public void uses(String tableName, @Nullable TableDescriptor found) {
-        exchange.uses(tableName);
-        exchange.uses(request, tableName, found);
+        exchange.accounting().uses(tableName);
+        exchange.audit().uses(request, tableName, found);
     }
 
     @Override
@@ -116,7 +127,7 @@ public class ApiCall implements Router.Requester {
 
     @Override
     public void decided(AccessRequest part, Decision decision, boolean isEnforced) {
-        exchange.decided(request, part, decision, isEnforced);
+        exchange.audit().decided(request, part, decision, isEnforced);
     }
 
     @Override
@@ -126,12 +137,12 @@ public class ApiCall implements Router.Requester {
 
     @Override
     public void charge(long costNanos) {
-        exchange.charge(costNanos);
+        exchange.accounting().charge(costNanos);
     }
 
     @Override
     public void awaitsLeader() {
-        exchange.leaveWindow();
+        exchange.accounting().leaveWindow();
     }
 
     @Override

@@ -16,37 +16,37 @@ import dev.stator.server.security.audit.AuditLog;
 import dev.stator.server.security.audit.AuditedCall;
 import dev.stator.server.security.audit.DataMembers;
 import dev.stator.server.security.signature.CallerIdentity;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a request gets a record in the audit log. It is a base of {@link Exchange}, so
- * that a request without a record allocates nothing.
+ * Decides whether a request gets a record in the audit log, and fills the record in. It creates the
+ * record only once that is needed, since most requests get none.
  */
-abstract class AuditedRequest extends MeasuredRequest {
+final class AuditedRequest {
+    private final AuditLog log;
+    private final RequestHead head;
+    private final Sender sender;
+    private final MeasuredRequest measured;
     private @Nullable CallerIdentity caller;
     private @Nullable AuditedCall audited;
 
-    AuditedRequest(long claimedAccount) {
-        super(claimedAccount);
+    AuditedRequest(AuditLog log, RequestHead head, Sender sender, MeasuredRequest measured) {
+        this.log = log;
+        this.head = head;
+        this.sender = sender;
+        this.measured = measured;
     }
 
-    abstract AuditLog auditLog();
-
-    abstract ErrorMapping mappingOf(ApiError error);
-
-    abstract AuditedCall.Origin auditOrigin();
-
-    abstract @Nullable Operation operation();
-
     /** Returns the record of the request, which has one from now on. */
-    final AuditedCall audit() {
+    AuditedCall record() {
         if (audited == null) {
-            audited = new AuditedCall(auditLog(), auditOrigin());
-            Operation operation = operation();
+            audited = new AuditedCall(log, origin());
+            Operation operation = head.operation();
             if (operation != null) {
-                audited.isOf(operation, writes(operation));
+                audited.isOf(operation, measured.writes(operation));
             }
             if (caller != null) {
                 audited.isSignedBy(caller);
@@ -55,7 +55,15 @@ abstract class AuditedRequest extends MeasuredRequest {
         return audited;
     }
 
-    final CallerIdentity isSignedBy(CallerIdentity signer) {
+    private AuditedCall.Origin origin() {
+        return new AuditedCall.Origin(
+                head.requestId().toString(),
+                head.source().sourceIp(),
+                head.headers().get(HttpHeaderNames.USER_AGENT),
+                sender.knownKeyOf(head.request()));
+    }
+
+    CallerIdentity isSignedBy(CallerIdentity signer) {
         caller = signer;
         if (audited != null) {
             audited.isSignedBy(signer);
@@ -64,25 +72,25 @@ abstract class AuditedRequest extends MeasuredRequest {
     }
 
     private boolean isAlwaysRecorded() {
-        Operation operation = operation();
-        return operation != null && !AuditedCall.isOfData(operation) && auditLog().isOn();
+        Operation operation = head.operation();
+        return operation != null && !AuditedCall.isOfData(operation) && log.isOn();
     }
 
     /** The signature of this body is verified. */
-    final void sends(Body body, List<Json.Member> ofRoute) {
+    void sends(Body body, List<Json.Member> ofRoute) {
         if (isAlwaysRecorded()) {
-            audit().sends(body.bytes(), body.offset(), body.length(), ofRoute);
+            record().sends(body.bytes(), body.offset(), body.length(), ofRoute);
         }
     }
 
     /** Of the calls of other regions, those that replicate items are not recorded. */
-    final void begins(ApiRequest request, CallerIdentity from) {
+    void begins(ApiRequest request, CallerIdentity from) {
         caller = from;
-        Operation operation = operation();
+        Operation operation = head.operation();
         if (operation == null
-                ? request.operation() == Operation.CONTROL_REPLICA && auditLog().isOn()
+                ? request.operation() == Operation.CONTROL_REPLICA && log.isOn()
                 : isAlwaysRecorded()) {
-            audit().begins(request);
+            record().begins(request);
         } else if (operation == Operation.GET_RECORDS
                 || operation == Operation.GET_SHARD_ITERATOR) {
             readsStream(request, from);
@@ -92,14 +100,14 @@ abstract class AuditedRequest extends MeasuredRequest {
     /** A stream can be read after its table is deleted, so the router may find no table. */
     private void readsStream(ApiRequest request, CallerIdentity from) {
         try {
-            if (auditLog().recordsAnyData()) {
+            if (log.recordsAnyData()) {
                 String table =
                         request instanceof GetRecordsRequest get
                                 ? get.tableName()
                                 : DataMembers.tableIn(
                                         ((GetShardIteratorRequest) request).streamArn());
-                if (auditLog().recordsDataOf(from.accountId(), table)) {
-                    audit().uses(request, table, null);
+                if (log.recordsDataOf(from.accountId(), table)) {
+                    record().uses(request, table, null);
                 }
             }
         } catch (ApiException _) {
@@ -107,49 +115,47 @@ abstract class AuditedRequest extends MeasuredRequest {
         }
     }
 
-    final void uses(ApiRequest request, String table, @Nullable TableDescriptor found) {
-        AuditLog log = auditLog();
+    void uses(ApiRequest request, String table, @Nullable TableDescriptor found) {
         if (log.recordsAnyData()
-                && log.recordsDataOf(account(), table)
+                && log.recordsDataOf(measured.account(), table)
                 && AuditedCall.isOfData(request.operation())) {
-            audit().uses(request, table, found);
+            record().uses(request, table, found);
         }
     }
 
-    final void decided(
-            ApiRequest request, AccessRequest part, Decision decision, boolean isEnforced) {
+    void decided(ApiRequest request, AccessRequest part, Decision decision, boolean isEnforced) {
         if (audited != null || !decision.allows()) {
-            audit().decided(request, part, decision, isEnforced);
+            record().decided(request, part, decision, isEnforced);
         }
     }
 
-    final void recordEnd(ApiResponse answer) {
+    void recordEnd(ApiResponse answer) {
         if (audited != null) {
             audited.answer(answer);
         }
     }
 
     /** A malformed body hides a wrong signature, so that error counts as a refusal too. */
-    final void recordEnd(ApiError error) {
+    void recordEnd(ApiError error, ResponseFormat format) {
         boolean isRefused =
                 AuditedCall.isRefusal(error)
                         || (caller == null && error instanceof ApiError.Serialization);
-        if (auditLog().isOn() && (audited != null || isRefused || isAlwaysRecorded())) {
-            String type = mappingOf(error).type();
-            audit().fail(error, type.substring(type.indexOf('#') + 1));
+        if (log.isOn() && (audited != null || isRefused || isAlwaysRecorded())) {
+            String type = format.mappingOf(error).type();
+            record().fail(error, type.substring(type.indexOf('#') + 1));
         }
     }
 
-    final void recordEnd(HttpResponseStatus status) {
+    void recordEnd(HttpResponseStatus status) {
         if (audited == null
                 && !isAlwaysRecorded()
                 && !status.equals(HttpResponseStatus.FORBIDDEN)) {
             return;
         }
         if (status.equals(HttpResponseStatus.OK)) {
-            audit().end();
+            record().end();
         } else {
-            audit().fail(status.reasonPhrase().replace(" ", ""), null);
+            record().fail(status.reasonPhrase().replace(" ", ""), null);
         }
     }
 }

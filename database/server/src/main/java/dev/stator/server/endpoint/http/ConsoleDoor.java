@@ -12,7 +12,6 @@ import dev.stator.server.endpoint.json.ParseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.Optional;
@@ -22,35 +21,72 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers the requests below {@code /console}. No answer is open to pages of other origins. */
-final class ConsoleDoor {
+final class ConsoleDoor implements ClientProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleDoor.class);
 
     private static final int CONVERSIONS_MAX = 2;
 
     private final ConsoleSite site;
+    private final ResponseFormat format;
+    private final RequestChecks checks;
     private final Semaphore conversions = new Semaphore(CONVERSIONS_MAX);
 
-    ConsoleDoor(ConsoleSite site) {
+    ConsoleDoor(ConsoleSite site, ResponseFormat format, RequestChecks checks) {
         this.site = site;
+        this.format = format;
+        this.checks = checks;
+    }
+
+    @Override
+    public boolean takes(RequestHead head) {
+        if (head.target().isRoot()) {
+            return false;
+        }
+        String path = head.target().pathAndQuery();
+        return head.isPost()
+                ? FileConversion.at(path).isPresent()
+                : head.isGetOrHead() && ConsoleSite.nameIn(path).isPresent();
+    }
+
+    @Override
+    public ResponseFormat format() {
+        return format;
+    }
+
+    /** The console's files need no credentials. Any valid key may have a file converted. */
+    @Override
+    public void handle(Exchange exchange, Body body) {
+        RequestHead head = exchange.head();
+        String path = head.target().pathAndQuery();
+        if (head.isGetOrHead()) {
+            serve(exchange, ConsoleSite.nameIn(path).orElseThrow());
+        } else if (DynamoDbDoor.postsJson(head, body)) {
+            checks.requireSameOrigin(head);
+            checks.authenticate(exchange, body, signingService(head));
+            convert(exchange, FileConversion.at(path).orElseThrow(), body);
+        } else {
+            exchange.respond(HttpResponses.unknown(head));
+        }
     }
 
     /** Answers GET and HEAD. */
-    void serve(Exchange exchange, HttpHeaders headers, String name) {
-        String cachedTag = headers.get(HttpHeaderNames.IF_NONE_MATCH);
+    private void serve(Exchange exchange, String name) {
+        RequestHead head = exchange.head();
+        String cachedTag = head.headers().get(HttpHeaderNames.IF_NONE_MATCH);
         var _ =
                 site.find(name)
                         .whenComplete((found, failure) -> {
                             if (failure == null) {
-                                exchange.respondInLoop(() -> response(exchange, found, cachedTag));
+                                exchange.respondInLoop(() -> response(head, found, cachedTag));
                             } else {
-                                LOG.error("Request {} failed", exchange.requestId(), failure);
+                                LOG.error("Request {} failed", head.requestId(), failure);
                                 exchange.fail(HttpResponses.INTERNAL_ERROR);
                             }
                         });
     }
 
     /** Converts a file for a caller whose signature is verified, on a thread of its own. */
-    void convert(Exchange exchange, FileConversion conversion, Body body) {
+    private void convert(Exchange exchange, FileConversion conversion, Body body) {
         ParseMemory memory = exchange.reservation().forParsing(0);
         // For the copy of the request, the copy of its file, and what the readers hold of that.
         memory.take(3L * body.length());
@@ -77,7 +113,8 @@ final class ConsoleDoor {
             }
             exchange.respondInLoop(() -> {
                 ByteBuf body = Unpooled.wrappedBuffer(answer.written());
-                Response response = new Response(HttpResponseStatus.OK, exchange.requestId(), body);
+                Response response =
+                        new Response(HttpResponseStatus.OK, exchange.head().requestId(), body);
                 header(response, "content-type", conversion.contentType());
                 header(response, "x-content-type-options", "nosniff");
                 return response;
@@ -85,25 +122,25 @@ final class ConsoleDoor {
         } catch (ApiException refused) {
             exchange.fail(refused.error());
         } catch (RuntimeException bug) {
-            LOG.error("Request {} failed", exchange.requestId(), bug);
+            LOG.error("Request {} failed", exchange.head().requestId(), bug);
             exchange.fail(HttpResponses.INTERNAL_ERROR);
         }
     }
 
     private static Response response(
-            Exchange exchange, Optional<SiteFile> found, @Nullable String cachedTag) {
+            RequestHead head, Optional<SiteFile> found, @Nullable String cachedTag) {
         if (found.isEmpty()) {
-            return HttpResponses.bare(HttpResponseStatus.NOT_FOUND, exchange);
+            return HttpResponses.bare(HttpResponseStatus.NOT_FOUND, head);
         }
         SiteFile file = found.get();
         boolean isCached = file.entityTag().equals(cachedTag);
         boolean gzips =
-                ContentCoding.accepted(exchange.acceptEncoding())
+                ContentCoding.accepted(head.acceptEncoding())
                         .equals(Optional.of(ContentCoding.GZIP));
         Response response =
                 new Response(
                         isCached ? HttpResponseStatus.NOT_MODIFIED : HttpResponseStatus.OK,
-                        exchange.requestId(),
+                        head.requestId(),
                         HttpResponses.text(gzips ? file.gzipped() : file.plain()));
         if (gzips) {
             header(response, "content-encoding", ContentCoding.GZIP.token());

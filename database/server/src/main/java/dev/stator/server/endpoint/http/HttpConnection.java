@@ -133,10 +133,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                 new RequestAssembly(server.config().limits().bodyBytes(), sender, channel.alloc());
     }
 
-    ClientAddress client() {
-        return client;
-    }
-
     Sender sender() {
         return sender;
     }
@@ -145,7 +141,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         return server.config().audit();
     }
 
-    BrowserAccess browsers() {
+    private BrowserAccess browsers() {
         return server.config().browsers();
     }
 
@@ -277,22 +273,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         if (!exchange.keepAlive()) {
             state = State.LAST;
         }
-        ApiFrontDoor.noteOperation(exchange, request);
+        RequestHead head = exchange.head();
+        // The request counts for its operation even if its body is never parsed.
+        exchange.protocol().operationOf(head).ifPresent(head::isOf);
         if (assembly.refusal() == null) {
-            if (!sender.isVerified() && exchange.operation() != null && loop.turns().hasBacklog()) {
-                server.frontDoor().identify(exchange, request, assembly.body());
+            if (!sender.isVerified() && head.operation() != null && loop.turns().hasBacklog()) {
+                server.frontDoor().identify(exchange, assembly.body());
             }
             RequestKind kind =
-                    RequestKind.of(
-                            exchange.operation(), assembly.body().length(), assembly::tableHash);
-            var turn = loop.turns().arrive(this, sender, kind, exchange.receivedAtNanos());
-            exchange.setTurn(turn);
+                    RequestKind.of(head.operation(), assembly.body().length(), assembly::tableHash);
+            var turn =
+                    loop.turns()
+                            .arrive(this, sender, kind, exchange.accounting().receivedAtNanos());
+            exchange.accounting().setTurn(turn);
             if (!loop.turns().beginsAtOnce(turn)) {
                 awaitingTurn = exchange;
                 return;
             }
         }
-        begin(exchange, request);
+        begin(exchange);
     }
 
     @Override
@@ -309,10 +308,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         HttpRequest request = assembly.head();
         try {
             if (request == null || exchange.isOver()) {
-                exchange.leaveWindow();
+                exchange.accounting().leaveWindow();
                 assembly.clear();
             } else {
-                begin(exchange, request);
+                begin(exchange);
             }
             if (!isParsing) {
                 goOn();
@@ -364,31 +363,32 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         }
     }
 
-    private void begin(Exchange exchange, HttpRequest request) {
+    private void begin(Exchange exchange) {
         try {
-
             Overload refusal =
                     isAbandoned || exchange.isGivenUp() ? Overload.ROUTER : assembly.refusal();
             isAbandoned |= exchange.isGivenUp();
             if (refusal == null) {
-                server.frontDoor().handle(exchange, request, assembly.body());
+                server.frontDoor().handle(exchange, assembly.body());
             } else {
                 exchange.fail(refusal.error());
             }
         } finally {
             clearUnlessParsing();
         }
-        loop.turns().see(sender, exchange.receivedAtNanos());
+        loop.turns().see(sender, exchange.accounting().receivedAtNanos());
         updateReading();
     }
 
     private Exchange newExchange(HttpRequest request) {
         long now = System.nanoTime();
         long answerNanos = server.config().timeouts().answer().toNanos();
+        RequestHead head = new RequestHead(request, client, browsers());
         return new Exchange(
                 this,
-                request,
-                new Exchange.Times(
+                head,
+                server.frontDoor().protocolOf(head),
+                new RequestAccounting.Times(
                         hasAnswered && !isPipelining
                                 ? OptionalLong.of(idleSinceNanos)
                                 : OptionalLong.empty(),
@@ -409,7 +409,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         exchange.closeAfter();
         pending.add(exchange);
         assembly.clear();
-        exchange.respond(HttpResponses.bare(status, exchange));
+        exchange.respond(HttpResponses.bare(status, exchange.head()));
     }
 
     private void continueIfExpected(HttpRequest request) {
@@ -454,13 +454,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     void respond(Exchange exchange, ApiResponse answer) {
         Response response;
         try {
-            response = server.responses().success(exchange, answer, channel.alloc());
+            response = exchange.format().success(exchange.head(), answer, channel.alloc());
         } catch (RuntimeException bug) {
-            LOG.error("The answer to request {} cannot be written", exchange.requestId(), bug);
+            LOG.error(
+                    "The answer to request {} cannot be written", exchange.head().requestId(), bug);
             respond(exchange, HttpResponses.INTERNAL_ERROR);
             return;
         }
-        exchange.count(RequestOutcome.SUCCESS);
+        exchange.accounting().count(RequestOutcome.SUCCESS);
         respond(exchange, response);
     }
 
@@ -480,23 +481,24 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
             return;
         }
         try {
-            Response written = server.responses().success(exchange, answer, channel.alloc());
+            Response written = exchange.format().success(exchange.head(), answer, channel.alloc());
             toLoop(() -> exchange.answered(answer, written));
         } catch (RuntimeException bug) {
-            LOG.error("The answer to request {} cannot be written", exchange.requestId(), bug);
+            LOG.error(
+                    "The answer to request {} cannot be written", exchange.head().requestId(), bug);
             exchange.fail(HttpResponses.INTERNAL_ERROR);
         }
     }
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
-        exchange.count(error);
-        respond(exchange, server.responses().error(exchange, error, channel.alloc()));
+        exchange.accounting().count(error);
+        respond(exchange, exchange.format().error(exchange.head(), error, channel.alloc()));
     }
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, Response response) {
-        exchange.leaveWindow();
+        exchange.accounting().leaveWindow();
         if (gone) {
             response.discard();
             return;
@@ -526,7 +528,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private void write(Exchange exchange, Response response) {
         hasAnswered = true;
         boolean last = !exchange.keepAlive() || (state == State.LAST && pending.isEmpty());
-        Connection connection = exchange.isHttp10() ? Connection.KEEP_ALIVE : Connection.OPEN;
+        Connection connection =
+                exchange.head().isHttp10() ? Connection.KEEP_ALIVE : Connection.OPEN;
         ByteBuf bytes =
                 response.encode(loop.head(), loop.date(), last ? Connection.CLOSE : connection);
         int bodyBytes = response.bodyBytes();
@@ -616,7 +619,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         if (!inputEnded) {
             inputEnded = true;
             long now = System.nanoTime();
-            List.copyOf(pending).forEach(exchange -> exchange.clientHungUp(now));
+            List.copyOf(pending).forEach(exchange -> exchange.accounting().clientHungUp(now));
         }
     }
 
@@ -673,7 +676,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** Those that wait longest come first. */
     private void failOverdue(long nowNanos) {
         Exchange first = pending.peek();
-        while (first != null && first != awaitingTurn && nowNanos - first.deadlineNanos() >= 0) {
+        while (first != null
+                && first != awaitingTurn
+                && nowNanos - first.accounting().deadlineNanos() >= 0) {
             first.fail(HttpResponses.INTERNAL_ERROR);
             Exchange next = pending.peek();
             // An answer may be on its way from another thread.

@@ -90,18 +90,14 @@ public final class HttpServer implements AutoCloseable {
             Optional<MultiThreadIoEventLoopGroup> sharedThreads)
             throws IOException {
         ApiJson json = new ApiJson();
-        HttpResponses responses = new HttpResponses(json, config.region());
+        RequestChecks checks = new RequestChecks(verifier, config);
+        ApiHandler explaining = new ExplainingCall.Door(json, verifier, config.sessions(), handler);
         ServerContext context =
                 new ServerContext(
                         config,
                         tls,
                         new ApiFrontDoor(
-                                json,
-                                verifier,
-                                responses,
-                                new ExplainingCall.Door(json, verifier, config.sessions(), handler),
-                                config),
-                        responses,
+                                ClientProtocols.all(config, json, checks, explaining), checks),
                         new LargeBodies(),
                         new BufferBudget(config.limits().bufferedBytes()),
                         new OpenConnections(config.limits().connections()));

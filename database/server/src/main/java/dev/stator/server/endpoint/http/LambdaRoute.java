@@ -2,7 +2,6 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.interchange.json.Json;
-import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -20,15 +19,6 @@ record LambdaRoute(
         Pattern path,
         String member,
         HttpResponseStatus success) {
-    /** The service that signatures name. */
-    static final String SERVICE = "lambda";
-
-    static final ApiError UNKNOWN =
-            new ApiError.UnknownOperation(
-                    "Of Lambda's API, this server has only event source mappings and their tags. It runs no code: its operator names the functions.");
-
-    /** Each path of that API begins with a date. */
-    private static final Pattern ANY = Pattern.compile("/20\\d\\d-\\d\\d-\\d\\d/");
 
     private static final Pattern ALL = route("/2015-03-31/event-source-mappings/?");
     private static final Pattern ONE = route("/2015-03-31/event-source-mappings/([^/?]+)");
@@ -53,11 +43,6 @@ record LambdaRoute(
             Operation operation, HttpMethod method, Pattern path, String member, int success) {
         return new LambdaRoute(
                 operation, method, path, member, HttpResponseStatus.valueOf(success));
-    }
-
-    /** Whether a request is for Lambda, whether or not this server has its route. */
-    static boolean isOfLambda(RequestTarget target) {
-        return ANY.matcher(target.pathAndQuery()).lookingAt();
     }
 
     static Optional<LambdaRoute> find(HttpMethod method, RequestTarget target) {

@@ -2,6 +2,7 @@ package dev.stator.server.endpoint.http;
 
 import static dev.stator.server.endpoint.http.ResponseHead.ascii;
 
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -9,11 +10,14 @@ import dev.stator.protocol.globaltables.PeerCall;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.protocol.items.Waiter;
 import dev.stator.protocol.messages.LinkCodec;
+import dev.stator.router.operations.globaltables.PeerRequest;
+import dev.stator.router.operations.globaltables.PeerResponse;
 import dev.stator.router.routing.Overload;
 import dev.stator.server.endpoint.http.BodyDecompression.Body;
 import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.signature.PeerKey;
 import dev.stator.server.security.signature.SignedMessage;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -29,11 +33,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Verifies the calls of other regions. It knows only the peers' keys, and no other door knows
- * those. Each peer takes its turns and its memory as an account of its own, so its flood holds up
- * neither clients nor other peers.
+ * Serves the calls of other regions. It knows only the peers' keys, and no other door knows those.
+ * Each peer takes its turns and its memory as an account of its own, so its flood holds up neither
+ * clients nor other peers.
  */
-final class LinkDoor {
+final class LinkDoor implements ClientProtocol {
     /** The accounts of peers lie above those of clients, jobs and probes. */
     private static final long FIRST_ACCOUNT = 2 * Waiter.JOBS;
 
@@ -49,6 +53,8 @@ final class LinkDoor {
                     "The key 'peers' of this server does not name the caller's region, or its key 'region' is another");
 
     private final Map<String, Peer> peers = new HashMap<>();
+    private final ResponseFormat format;
+    private final ApiHandler handler;
 
     private record Peer(PeerAccess access, String account) {}
 
@@ -59,8 +65,19 @@ final class LinkDoor {
      * @param account the one whose turns and memory the peer takes
      * @param isCurrent false if it must get an empty answer, which only tells the clock
      */
-    record Reply(
-            PeerAccess peer, PeerKey key, String account, String authorization, boolean isCurrent) {
+    private record Reply(
+            PeerAccess peer, PeerKey key, String account, String authorization, boolean isCurrent)
+            implements ResponseFormat {
+        @Override
+        public Response success(RequestHead head, ApiResponse answer, ByteBufAllocator allocator) {
+            return of(head.requestId(), LinkCodec.encode(((PeerResponse) answer).answer()));
+        }
+
+        @Override
+        public Response error(RequestHead head, ApiError error, ByteBufAllocator allocator) {
+            return of(head.requestId(), LinkCodec.encode(error));
+        }
+
         Response of(RequestId id, byte[] body) {
             String time = Long.toString(System.currentTimeMillis());
             return new Response(HttpResponseStatus.OK, id, Unpooled.wrappedBuffer(body))
@@ -80,7 +97,9 @@ final class LinkDoor {
         }
     }
 
-    LinkDoor(List<PeerAccess> accesses) {
+    LinkDoor(List<PeerAccess> accesses, ResponseFormat format, ApiHandler handler) {
+        this.format = format;
+        this.handler = handler;
         for (PeerAccess access : accesses) {
             String account = Long.toString(FIRST_ACCOUNT + peers.size());
             peers.put(access.keys().getFirst().id(), new Peer(access, account));
@@ -88,12 +107,65 @@ final class LinkDoor {
     }
 
     /** Returns the account whose share a key takes, without proof that a request is of it. */
-    Optional<String> accountOf(String accessKeyId) {
+    @Override
+    public Optional<String> accountOf(String accessKeyId) {
         return Optional.ofNullable(peers.get(accessKeyId)).map(Peer::account);
     }
 
+    @Override
+    public boolean takes(RequestHead head) {
+        return head.isPost() && head.target().pathAndQuery().equals(PeerKey.PATH);
+    }
+
+    /**
+     * Errors are unsigned until the call is verified. From then on, its {@link Reply} signs them.
+     */
+    @Override
+    public ResponseFormat format() {
+        return format;
+    }
+
+    @Override
+    public void handle(Exchange exchange, Body body) {
+        RequestHead head = exchange.head();
+        if (body.length() > LinkCodec.BYTES_MAX) {
+            exchange.respond(HttpResponses.bare(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, head));
+            return;
+        }
+        Reply reply = verify(head.request(), body);
+        if (!reply.isCurrent()) {
+            exchange.audit().record().fail("InvalidSignatureException", "Signature expired");
+            exchange.respond(reply.of(head.requestId(), new byte[0]));
+            return;
+        }
+        exchange.sender().verified(reply.account());
+        exchange.respondsIn(reply);
+        try {
+            PeerCall<?> read = decode(body, exchange.reservation(), exchange.memory().maxBytes());
+            ApiCall call =
+                    new ApiCall(
+                            new PeerRequest(reply.key().fromRegion(), read),
+                            reply.callerOf(read),
+                            exchange);
+            var _ =
+                    reply.peer()
+                            .gate()
+                            .get()
+                            .thenRunAsync(() -> handler.handle(call), call.eventLoop())
+                            .exceptionally(failure -> {
+                                call.fail(
+                                        failure.getCause() instanceof ApiException refused
+                                                ? refused.error()
+                                                : HttpResponses.INTERNAL_ERROR);
+                                return null;
+                            });
+        } catch (LinkCodec.UnreadableCall e) {
+            exchange.respond(reply.of(head.requestId(), e.answer()));
+        }
+    }
+
     /** Throws an ApiException unless a peer has signed the request. */
-    Reply verify(HttpRequest request, Body body) {
+    private Reply verify(HttpRequest request, Body body) {
         SignedMessage message =
                 new SignedMessage(
                         "POST",

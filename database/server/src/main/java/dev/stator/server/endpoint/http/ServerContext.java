@@ -14,7 +14,6 @@ record ServerContext(
         HttpServerConfig config,
         Optional<TlsIdentity> tls,
         ApiFrontDoor frontDoor,
-        HttpResponses responses,
         LargeBodies largeBodies,
         BufferBudget budget,
         OpenConnections openConnections) {}

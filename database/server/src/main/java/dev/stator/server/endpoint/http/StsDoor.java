@@ -1,8 +1,10 @@
 package dev.stator.server.endpoint.http;
 
+import static dev.stator.server.endpoint.http.ResponseHead.ascii;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.router.metering.RequestOutcome;
@@ -16,8 +18,11 @@ import dev.stator.server.security.sts.StsException;
 import dev.stator.server.security.sts.StsForm;
 import dev.stator.server.security.sts.StsXml;
 import dev.stator.server.security.sts.TokenService;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -25,9 +30,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Answers the calls of STS in their event loop. They need no cluster. */
-final class StsDoor {
-    /** The service that signatures name. */
-    static final String SERVICE = "sts";
+final class StsDoor implements ClientProtocol {
 
     private static final Pattern OF_STS =
             Pattern.compile(
@@ -37,26 +40,85 @@ final class StsDoor {
             new ApiError.AccessDenied(
                     "This server accepts every access key, and has no roles. To try roles, start it with 'credentials' and 'iamRoles'.");
 
-    private final TokenService service;
-    private final boolean acceptsAnyKey;
+    private static final ResponseFormat XML = new XmlFormat();
 
-    StsDoor(Supplier<Sessions> sessions, boolean acceptsAnyKey) {
+    private final TokenService service;
+    private final RequestChecks checks;
+    private final ClientProtocol otherForms;
+
+    /**
+     * @param otherForms answers a form whose body turns out not to name STS
+     */
+    StsDoor(Supplier<Sessions> sessions, RequestChecks checks, ClientProtocol otherForms) {
         service = new TokenService(sessions);
-        this.acceptsAnyKey = acceptsAnyKey;
+        this.checks = checks;
+        this.otherForms = otherForms;
+    }
+
+    @Override
+    public boolean takes(RequestHead head) {
+        return head.amzTarget() == null
+                && head.isPost()
+                && head.target().isRoot()
+                && ContentTypes.isForm(head.headers().get(HttpHeaderNames.CONTENT_TYPE, ""));
+    }
+
+    /** The form must have STS's version, or one of the actions that this server has. */
+    @Override
+    public ClientProtocol confirm(RequestHead head, Body body) {
+        return OF_STS.matcher(textOf(head.target(), body)).find() ? this : otherForms;
+    }
+
+    @Override
+    public ResponseFormat format() {
+        return XML;
+    }
+
+    @Override
+    public String signingService(RequestHead head) {
+        return "sts";
+    }
+
+    @Override
+    public void handle(Exchange exchange, Body body) {
+        RequestHead head = exchange.head();
+        StsForm form = formOf(head.target(), body);
+        Operation operation = form.operation();
+        head.isOf(operation);
+        checks.checkOrigin(head, operation);
+        Supplier<CallerIdentity> signer =
+                () -> checks.authenticate(exchange, body, signingService(head));
+        Call call = new Call(operation, form, head.source(), signer, exchange.audit().record());
+        CompletableFuture<Reply> pending =
+                answer(call, head.requestId().toString(), exchange::toLoop);
+        if (!pending.isDone()) {
+            // Other requests may begin while this one waits for a server outside the cluster.
+            exchange.accounting().leaveWindow();
+        }
+        var _ =
+                pending.thenAccept(reply -> respond(exchange, reply))
+                        .exceptionally(failure -> {
+                            ApiFrontDoor.fail(
+                                    exchange,
+                                    Objects.requireNonNullElse(failure.getCause(), failure));
+                            return null;
+                        });
+    }
+
+    private static void respond(Exchange exchange, Reply reply) {
+        if (!exchange.isOver()) {
+            exchange.accounting().count(reply.outcome());
+        }
+        exchange.respond(xml(reply.status(), exchange.head(), reply.body()));
     }
 
     /** Returns the parameters of the query and the body. */
-    static StsForm formOf(RequestTarget target, Body body) {
+    private static StsForm formOf(RequestTarget target, Body body) {
         if (body.length() > StsForm.BYTES_MAX) {
             throw ApiException.validation(
                     "The request has more than " + StsForm.BYTES_MAX + " bytes");
         }
         return new StsForm(textOf(target, body));
-    }
-
-    /** Returns whether a form has STS's version, or one of the actions that this server has. */
-    static boolean isNamedIn(RequestTarget target, Body body) {
-        return OF_STS.matcher(textOf(target, body)).find();
     }
 
     private static String textOf(RequestTarget target, Body body) {
@@ -72,21 +134,21 @@ final class StsDoor {
     /**
      * @param signer verifies the signature
      */
-    record Call(
+    private record Call(
             Operation operation,
             StsForm form,
             Caller.Connection source,
             Supplier<CallerIdentity> signer,
             AuditedCall audit) {}
 
-    record Reply(HttpResponseStatus status, RequestOutcome outcome, byte[] body) {}
+    private record Reply(HttpResponseStatus status, RequestOutcome outcome, byte[] body) {}
 
     /**
      * Fails with an ApiException for the errors that DynamoDB has too.
      *
      * @param loop completes a reply that has waited for the keys of an issuer
      */
-    CompletableFuture<Reply> answer(Call call, String requestId, Executor loop) {
+    private CompletableFuture<Reply> answer(Call call, String requestId, Executor loop) {
         return CompletableFuture.completedFuture(call)
                 .thenCompose(_ -> run(call, loop))
                 .thenApply(answer -> {
@@ -110,7 +172,7 @@ final class StsDoor {
     }
 
     private CompletableFuture<TokenService.Answer> run(Call call, Executor loop) {
-        if (acceptsAnyKey && call.operation != Operation.GET_CALLER_IDENTITY) {
+        if (checks.acceptsAnyKey() && call.operation != Operation.GET_CALLER_IDENTITY) {
             throw new ApiException(NO_CREDENTIALS);
         }
         Instant now = Instant.now();
@@ -141,5 +203,37 @@ final class StsDoor {
         StsForm.Assumption asked = call.form.assumption(call.operation);
         call.audit.asks(asked);
         return asked;
+    }
+
+    private static Response xml(HttpResponseStatus status, RequestHead head, byte[] body) {
+        return HttpResponses.pausing(
+                        status, HttpResponses.response(status, head, HttpResponses.text(body)))
+                .with(HttpResponses.CONTENT_TYPE, ascii("text/xml"));
+    }
+
+    /** Writes the errors that DynamoDB has too, such as a wrong signature or an overload. */
+    private static final class XmlFormat implements ResponseFormat {
+        @Override
+        public Response success(RequestHead head, ApiResponse answer, ByteBufAllocator allocator) {
+            throw new IllegalStateException("No router answers a call of STS");
+        }
+
+        @Override
+        public Response error(RequestHead head, ApiError error, ByteBufAllocator allocator) {
+            ErrorMapping mapping = mappingOf(error);
+            return xml(
+                    mapping.status(),
+                    head,
+                    StsXml.error(
+                            mapping.status().code(),
+                            mapping.type(),
+                            error.message(),
+                            head.requestId().toString()));
+        }
+
+        @Override
+        public ErrorMapping mappingOf(ApiError error) {
+            return ErrorMapping.ofSts(error);
+        }
     }
 }

@@ -1,9 +1,9 @@
 /**
- * The HTTP server of the API (protocol AWS JSON 1.0 over HTTP/1.1), on Netty.
+ * The HTTP server of the client port (HTTP/1.1), on Netty.
  *
  * <p>A connection belongs to one event loop, which does everything for it: it puts requests
- * together ({@link dev.stator.server.endpoint.http.HttpConnection}), checks and reads them ({@link
- * dev.stator.server.endpoint.http.ApiFrontDoor}), hands them over as an {@link
+ * together ({@link dev.stator.server.endpoint.http.HttpConnection}), has their protocol check and
+ * read them ({@link dev.stator.server.endpoint.http.ClientProtocol}), hands them over as an {@link
  * dev.stator.server.endpoint.http.ApiCall}, and writes the answers in the order of the requests.
  * Answers may come from any thread.
  *

@@ -1,0 +1,99 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.model.error.ApiException;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.routing.Overload;
+import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import dev.stator.server.endpoint.http.BodyDecompression.TooLargeException;
+import dev.stator.server.security.signature.CallerIdentity;
+import dev.stator.server.security.signature.SigV4Verifier;
+import dev.stator.server.security.signature.SignedMessage;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks that several protocols share. Each refuses a request by throwing an ApiException.
+ *
+ * <p>A protocol makes those that apply to it in this order: the size of the decompressed body, the
+ * origin, the signature, and admission once the request is parsed. The audit log gets a body only
+ * after its signature is verified.
+ */
+final class RequestChecks {
+    private final SigV4Verifier verifier;
+    private final BrowserAccess browsers;
+    private final int bodyBytesMax;
+
+    RequestChecks(SigV4Verifier verifier, HttpServerConfig config) {
+        this.verifier = verifier;
+        browsers = config.browsers();
+        bodyBytesMax = config.limits().bodyBytes();
+    }
+
+    boolean acceptsAnyKey() {
+        return verifier.isPermissive();
+    }
+
+    Optional<String> accountOf(String accessKeyId) {
+        return verifier.accountOf(accessKeyId);
+    }
+
+    /** Returns the body to parse. The signature covers the body as it was sent. */
+    Body decompress(Exchange exchange, Body sent) throws TooLargeException {
+        return BodyDecompression.decode(
+                exchange.head().headers().get(HttpHeaderNames.CONTENT_ENCODING),
+                sent,
+                bodyBytesMax,
+                exchange.reservation().forParsing(sent.length()));
+    }
+
+    /** Refuses pages of unlisted origins, and of all other origins for an operator's call. */
+    void checkOrigin(RequestHead head, Operation operation) {
+        // A browser may remember a preflight from before the setting changed.
+        boolean isUnlisted = head.origin() != null && head.allowedOrigin() == null;
+        if (isUnlisted || operation.isForOperators()) {
+            requireSameOrigin(head);
+        }
+    }
+
+    void requireSameOrigin(RequestHead head) {
+        head.closeToOtherOrigins();
+        browsers.refuseOtherOrigins(head.request(), head.target());
+    }
+
+    /**
+     * Verifies the signature, and notes the signer for the audit log.
+     *
+     * @param service the one that the signature must name; null for DynamoDB
+     */
+    CallerIdentity verify(Exchange exchange, Body sent, @Nullable String service) {
+        RequestHead head = exchange.head();
+        SignedMessage message =
+                new SignedMessage(
+                        head.method().name(),
+                        head.target().pathAndQuery(),
+                        head.headers(),
+                        sent.bytes(),
+                        sent.offset(),
+                        sent.length());
+        return exchange.audit().isSignedBy(verifier.verify(message, service));
+    }
+
+    /** Verifies the signature, and lets the connection use its account's queue and memory. */
+    CallerIdentity authenticate(Exchange exchange, Body sent, @Nullable String service) {
+        CallerIdentity caller = verify(exchange, sent, service);
+        exchange.sender().verified(caller.accountId());
+        return caller;
+    }
+
+    /** Refuses a write that may have waited unread while the event loop was frozen. */
+    static void admit(
+            Exchange exchange, Operation operation, CallerIdentity caller, ApiRequest read) {
+        RequestAccounting accounting = exchange.accounting();
+        accounting.parsed(caller.accountId(), read);
+        if (accounting.writes(operation) && accounting.followsPause()) {
+            throw new ApiException(Overload.PAUSE.error());
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package dev.stator.server.endpoint.http;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.router.routing.Caller;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What identifies one request and shapes its response: its ID, its request line and headers, and
+ * the operation that it names. The event loop changes it only before the request is handed on; from
+ * then on, any thread may read it.
+ */
+final class RequestHead {
+    private static final AsciiString AMZ_TARGET = AsciiString.cached("x-amz-target");
+
+    private final HttpRequest request;
+    private final ClientAddress client;
+    private final RequestTarget target;
+    private final @Nullable String amzTarget;
+    private final RequestId requestId = new RequestId();
+    private final @Nullable String acceptEncoding;
+    private final byte[] contentType;
+    private final @Nullable String origin;
+    private @Nullable String allowedOrigin;
+    private @Nullable Operation operation;
+
+    RequestHead(HttpRequest request, ClientAddress client, BrowserAccess browsers) {
+        this.request = request;
+        this.client = client;
+        target = RequestTarget.of(request);
+        HttpHeaders headers = request.headers();
+        amzTarget = headers.get(AMZ_TARGET);
+        origin = headers.get(HttpHeaderNames.ORIGIN);
+        allowedOrigin = origin == null ? null : browsers.allowed(origin);
+        // Only the first of several is looked at, as the service does.
+        acceptEncoding = headers.get(HttpHeaderNames.ACCEPT_ENCODING);
+        contentType = ContentTypes.ofResponse(headers.get(HttpHeaderNames.CONTENT_TYPE));
+    }
+
+    HttpRequest request() {
+        return request;
+    }
+
+    HttpMethod method() {
+        return request.method();
+    }
+
+    boolean isPost() {
+        return method().equals(HttpMethod.POST);
+    }
+
+    boolean isGetOrHead() {
+        return method().equals(HttpMethod.GET) || method().equals(HttpMethod.HEAD);
+    }
+
+    boolean isHttp10() {
+        return request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+    }
+
+    RequestTarget target() {
+        return target;
+    }
+
+    HttpHeaders headers() {
+        return request.headers();
+    }
+
+    @Nullable String amzTarget() {
+        return amzTarget;
+    }
+
+    Caller.Connection source() {
+        return client.of(headers());
+    }
+
+    RequestId requestId() {
+        return requestId;
+    }
+
+    /** The request is of this operation, whatever comes of it. */
+    void isOf(Operation asked) {
+        operation = asked;
+    }
+
+    @Nullable Operation operation() {
+        return operation;
+    }
+
+    @Nullable String origin() {
+        return origin;
+    }
+
+    @Nullable String allowedOrigin() {
+        return allowedOrigin;
+    }
+
+    /** Keeps browsers from showing the response to a page of another origin. */
+    void closeToOtherOrigins() {
+        allowedOrigin = null;
+    }
+
+    @Nullable String acceptEncoding() {
+        return acceptEncoding;
+    }
+
+    /**
+     * Returns the type of the response: that of the request, if it was one of the two that are
+     * known.
+     */
+    byte[] contentType() {
+        return contentType;
+    }
+}
