@@ -5,6 +5,7 @@ import dev.stator.api.shapes.KeysAndAttributes;
 import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.SequencedMap;
 
@@ -24,6 +25,11 @@ public record BatchGetItemRequest(
     @Override
     public Operation operation() {
         return Operation.BATCH_GET_ITEM;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return requestItems.keySet();
     }
 
     @Override

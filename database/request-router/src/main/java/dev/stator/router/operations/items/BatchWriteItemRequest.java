@@ -6,6 +6,7 @@ import dev.stator.api.shapes.ReturnItemCollectionMetrics;
 import dev.stator.api.shapes.WriteRequest;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SequencedMap;
@@ -27,6 +28,11 @@ public record BatchWriteItemRequest(
     @Override
     public Operation operation() {
         return Operation.BATCH_WRITE_ITEM;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return requestItems.keySet();
     }
 
     @Override

@@ -7,6 +7,8 @@ import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.Item;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
+import java.util.List;
 
 /** Deletes an item. */
 public record DeleteItemRequest(
@@ -19,6 +21,11 @@ public record DeleteItemRequest(
     @Override
     public Operation operation() {
         return Operation.DELETE_ITEM;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return List.of(tableName);
     }
 
     @Override

@@ -7,6 +7,8 @@ import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.model.Item;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
+import java.util.List;
 
 /** Reads one item. {@code expressionAttributes} has no values: the API has none here. */
 public record GetItemRequest(
@@ -20,6 +22,11 @@ public record GetItemRequest(
     @Override
     public Operation operation() {
         return Operation.GET_ITEM;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return List.of(tableName);
     }
 
     @Override

@@ -8,6 +8,8 @@ import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.Item;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
+import java.util.List;
 
 /** Changes an item, or creates it. */
 public record UpdateItemRequest(
@@ -21,6 +23,11 @@ public record UpdateItemRequest(
     @Override
     public Operation operation() {
         return Operation.UPDATE_ITEM;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return List.of(tableName);
     }
 
     @Override

@@ -5,6 +5,8 @@ import dev.stator.api.shapes.QueryKeyCondition;
 import dev.stator.api.shapes.RangeRead;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
+import java.util.List;
 
 /** Reads items of one partition key, in the order of their sort key. */
 public record QueryRequest(
@@ -13,6 +15,11 @@ public record QueryRequest(
     @Override
     public Operation operation() {
         return Operation.QUERY;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return List.of(tableName);
     }
 
     @Override

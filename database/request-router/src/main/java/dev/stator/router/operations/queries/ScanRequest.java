@@ -4,6 +4,8 @@ import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.RangeRead;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
+import java.util.List;
 import java.util.OptionalInt;
 
 /** Reads a table or index, or one of {@code totalSegments} parts of it. */
@@ -13,6 +15,11 @@ public record ScanRequest(
     @Override
     public Operation operation() {
         return Operation.SCAN;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return List.of(tableName);
     }
 
     @Override

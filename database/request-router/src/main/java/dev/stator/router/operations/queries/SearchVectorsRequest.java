@@ -7,6 +7,7 @@ import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.model.AttributeValue;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,6 +25,11 @@ public record SearchVectorsRequest(
     @Override
     public Operation operation() {
         return Operation.SEARCH_VECTORS;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return List.of(tableName);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.api.shapes.TransactGetItem;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
 import java.util.List;
 
 /** Reads up to a hundred items of any tables, all as they were at one moment. */
@@ -18,6 +19,11 @@ public record TransactGetItemsRequest(
     @Override
     public Operation operation() {
         return Operation.TRANSACT_GET_ITEMS;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return transactItems.stream().map(TransactGetItem::tableName).toList();
     }
 
     @Override

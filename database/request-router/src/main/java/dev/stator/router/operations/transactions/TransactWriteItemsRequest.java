@@ -6,6 +6,7 @@ import dev.stator.api.shapes.ReturnItemCollectionMetrics;
 import dev.stator.api.shapes.TransactWriteItem;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,11 @@ public record TransactWriteItemsRequest(
     @Override
     public Operation operation() {
         return Operation.TRANSACT_WRITE_ITEMS;
+    }
+
+    @Override
+    public Collection<String> namedTables() {
+        return transactItems.stream().map(TransactWriteItem::tableName).toList();
     }
 
     @Override

@@ -106,7 +106,7 @@ public class ApiCall implements Router.Requester {
 
     @Override
     public void uses(String tableName, @Nullable TableDescriptor found) {
-        exchange.accounting().uses(tableName);
+        exchange.accounting().measured().uses(tableName);
         exchange.audit().uses(request, tableName, found);
     }
 

@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.api.shapes.ApiResponse;
 import dev.stator.interchange.json.Json;
 import dev.stator.model.error.ApiError;
@@ -91,8 +92,7 @@ final class AuditedRequest {
                 ? request.operation() == Operation.CONTROL_REPLICA && log.isOn()
                 : isAlwaysRecorded()) {
             record().begins(request);
-        } else if (operation == Operation.GET_RECORDS
-                || operation == Operation.GET_SHARD_ITERATOR) {
+        } else if (operation != null && operation.has(Trait.READS_STREAM_SHARD)) {
             readsStream(request, from);
         }
     }

@@ -52,7 +52,9 @@ final class Exchange {
         this.head = head;
         this.protocol = protocol;
         accounting = new RequestAccounting(connection, head, times);
-        audit = new AuditedRequest(connection.auditLog(), head, connection.sender(), accounting);
+        audit =
+                new AuditedRequest(
+                        connection.auditLog(), head, connection.sender(), accounting.measured());
         memory = connection.sender().memory();
         reservation = new Reservation(memory);
         keepAlive = HttpUtil.isKeepAlive(head.request());

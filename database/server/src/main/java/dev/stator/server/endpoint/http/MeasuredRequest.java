@@ -2,28 +2,15 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.StatementText;
-import dev.stator.api.shapes.TransactGetItem;
-import dev.stator.api.shapes.TransactWriteItem;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.protocol.items.Waiter;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.router.operations.items.BatchGetItemRequest;
-import dev.stator.router.operations.items.BatchWriteItemRequest;
-import dev.stator.router.operations.items.DeleteItemRequest;
-import dev.stator.router.operations.items.GetItemRequest;
-import dev.stator.router.operations.items.PutItemRequest;
-import dev.stator.router.operations.items.UpdateItemRequest;
-import dev.stator.router.operations.queries.QueryRequest;
-import dev.stator.router.operations.queries.ScanRequest;
-import dev.stator.router.operations.queries.SearchVectorsRequest;
 import dev.stator.router.operations.statements.BatchExecuteStatementRequest;
 import dev.stator.router.operations.statements.ExecuteStatementRequest;
 import dev.stator.router.operations.statements.ExecuteTransactionRequest;
-import dev.stator.router.operations.transactions.TransactGetItemsRequest;
-import dev.stator.router.operations.transactions.TransactWriteItemsRequest;
 import dev.stator.server.monitoring.availability.LoopCounts;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -33,11 +20,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How one request counts for availability. It is the base of {@link Exchange}, so that measuring
- * allocates nothing. The event loop owns it.
- */
-abstract class MeasuredRequest {
+/** How one request counts for availability. The event loop owns it. */
+final class MeasuredRequest {
     /** A client that hangs up after waiting this long has given up on the service. */
     private static final long GIVEN_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -53,20 +37,19 @@ abstract class MeasuredRequest {
     /** The further tables of a batch or a transaction. */
     private @Nullable Set<String> moreTables;
 
+    private final HttpConnection connection;
+    private final RequestHead head;
+
+    /** The account that the request's head names, before it is authenticated. */
     private final long claimedAccount;
 
-    /**
-     * @param claimedAccount what the request's head tells, before it is authenticated
-     */
-    MeasuredRequest(long claimedAccount) {
-        this.claimedAccount = claimedAccount;
+    MeasuredRequest(HttpConnection connection, RequestHead head) {
+        this.connection = connection;
+        this.head = head;
+        this.claimedAccount = connection.sender().account();
     }
 
-    abstract LoopCounts counts();
-
-    abstract BodyExcerpt excerpt();
-
-    final void isFrom(String accountId, ApiRequest read) {
+    void isFrom(String accountId, ApiRequest read) {
         account = accountId;
         request = read;
     }
@@ -74,21 +57,21 @@ abstract class MeasuredRequest {
     /**
      * Returns the account of the signature; empty until the request is authenticated and parsed.
      */
-    final String account() {
+    String account() {
         return account;
     }
 
-    final boolean isOfCanary() {
+    boolean isOfCanary() {
         return account.equals(CanaryAccount.ID);
     }
 
     /** Whether the request, which is parsed, may change anything. */
-    final boolean writes(Operation operation) {
+    boolean writes(Operation operation) {
         return !operation.isReadOnly() && !selects(request);
     }
 
     /** The router has looked this table up for the request. */
-    final void uses(String tableName) {
+    void uses(String tableName) {
         if (table == null) {
             table = tableName;
         } else if (!table.equals(tableName)) {
@@ -109,8 +92,12 @@ abstract class MeasuredRequest {
      *
      * @param isOfAccount whether the failure counts for the alarm of its account alone
      */
-    final void measure(
-            Operation operation, RequestOutcome outcome, long nanos, boolean isOfAccount) {
+    void measure(
+            Operation operation,
+            RequestOutcome outcome,
+            long nanos,
+            boolean isOfAccount,
+            byte region) {
         ApiRequest read = request;
         request = null;
         if ((read == null && outcome != RequestOutcome.FAILED)
@@ -126,17 +113,18 @@ abstract class MeasuredRequest {
         boolean isOfTables = operation.metering().consumesCapacity() && !account.isEmpty();
         if (isOfTables && table == null && outcome == RequestOutcome.FAILED) {
             // It was refused before any look-up.
-            Collection<String> named = tablesIn(read);
+            Collection<String> named = read == null ? List.of() : read.namedTables();
             if (!named.isEmpty()) {
                 named.forEach(given -> uses(nameIn(given)));
             } else {
-                BodyExcerpt excerpt = excerpt();
+                BodyExcerpt excerpt = connection.excerptOf(head.request());
                 excerpt.tables().forEach(this::uses);
                 reads |= excerpt.selects();
             }
         }
         Access access = reads ? Access.READ : Access.WRITE;
-        LoopCounts counts = isOfAccount ? counts().ofAccounts() : counts();
+        LoopCounts ofRegion = connection.loop().counts(region);
+        LoopCounts counts = isOfAccount ? ofRegion.ofAccounts() : ofRegion;
         counts.countForService(access, outcome, nanos);
         if (isOfAccount) {
             counts.countForTable(account, Subject.WHOLE_ACCOUNT, access, outcome, nanos);
@@ -147,26 +135,6 @@ abstract class MeasuredRequest {
         if (isOfTables && moreTables != null) {
             moreTables.forEach(each -> counts.countForTable(account, each, access, outcome, nanos));
         }
-    }
-
-    /** Returns no tables where they are known only from the text of the body. */
-    private static Collection<String> tablesIn(@Nullable ApiRequest read) {
-        return switch (read) {
-            case GetItemRequest get -> List.of(get.tableName());
-            case PutItemRequest put -> List.of(put.tableName());
-            case UpdateItemRequest update -> List.of(update.tableName());
-            case DeleteItemRequest delete -> List.of(delete.tableName());
-            case QueryRequest query -> List.of(query.tableName());
-            case ScanRequest scan -> List.of(scan.tableName());
-            case SearchVectorsRequest search -> List.of(search.tableName());
-            case BatchGetItemRequest batch -> batch.requestItems().keySet();
-            case BatchWriteItemRequest batch -> batch.requestItems().keySet();
-            case TransactGetItemsRequest get ->
-                    get.transactItems().stream().map(TransactGetItem::tableName).toList();
-            case TransactWriteItemsRequest write ->
-                    write.transactItems().stream().map(TransactWriteItem::tableName).toList();
-            case null, default -> List.of();
-        };
     }
 
     private static String nameIn(String nameOrArn) {

@@ -6,7 +6,6 @@ import dev.stator.router.admission.WaitingRequests;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Overload;
-import dev.stator.server.monitoring.availability.LoopCounts;
 import io.netty.util.AsciiString;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A failure that an account has caused, by its own load or by a short timeout, counts only for
  * that account's alarm. After a pause of the event loop, no failure is attributed to an account.
  */
-final class RequestAccounting extends MeasuredRequest {
+final class RequestAccounting {
     private static final AsciiString REPORT = AsciiString.cached("x-stator-report");
 
     /** A client that closes its side sooner has only sent all, and may still read the answer. */
@@ -28,6 +27,7 @@ final class RequestAccounting extends MeasuredRequest {
     private final HttpConnection connection;
     private final RequestHead head;
     private final Times times;
+    private final MeasuredRequest measured;
     private @Nullable String report;
     private byte region;
     private WaitingRequests<AccountTurns.Taker>.@Nullable Turn turn;
@@ -48,7 +48,7 @@ final class RequestAccounting extends MeasuredRequest {
             long deadlineNanos) {}
 
     RequestAccounting(HttpConnection connection, RequestHead head, Times times) {
-        super(connection.sender().account());
+        this.measured = new MeasuredRequest(connection, head);
         this.connection = connection;
         this.head = head;
         this.times = times;
@@ -56,7 +56,7 @@ final class RequestAccounting extends MeasuredRequest {
 
     /** The request is authenticated and parsed, so its application's report has an account. */
     void parsed(String accountId, ApiRequest read) {
-        isFrom(accountId, read);
+        measured.isFrom(accountId, read);
         report = head.headers().get(REPORT);
     }
 
@@ -97,16 +97,16 @@ final class RequestAccounting extends MeasuredRequest {
         long now = System.nanoTime();
         endTurn(outcome, now);
         Operation operation = head.operation();
-        if (operation != null && !isOfCanary()) {
+        if (operation != null && !measured.isOfCanary()) {
             if (report != null && outcome == RequestOutcome.SUCCESS) {
-                loop().report(region, account(), report);
+                loop().report(region, measured.account(), report);
             }
             long nanos = now - receivedAtNanos();
             loop().meter().record(operation, outcome, nanos);
             if (connection.hasInputEnded() && outcome != RequestOutcome.FAILED) {
                 measureLeft(operation, nanos);
             } else {
-                measure(operation, outcome, nanos, isOfAccount && !followsPause());
+                measured.measure(operation, outcome, nanos, isOfAccount && !followsPause(), region);
             }
         }
     }
@@ -129,7 +129,8 @@ final class RequestAccounting extends MeasuredRequest {
     /** The client has closed the connection, or its side of it. */
     void clientHungUp(long nowNanos) {
         isOfAccount |=
-                !wasGivenUp(nowNanos - receivedAtNanos()) || (turn != null && turn.hasMetBacklog());
+                !MeasuredRequest.wasGivenUp(nowNanos - receivedAtNanos())
+                        || (turn != null && turn.hasMetBacklog());
         if (turn != null && nowNanos - receivedAtNanos() >= PATIENCE_NANOS_MIN) {
             turn.giveUp(nowNanos);
         }
@@ -147,7 +148,8 @@ final class RequestAccounting extends MeasuredRequest {
     private void measureLeft(Operation asked, long nanos) {
         boolean followsPause = followsPause();
         if (followsPause || nanos >= PATIENCE_NANOS_MIN) {
-            measure(asked, RequestOutcome.FAILED, nanos, isOfAccount && !followsPause);
+            measured.measure(
+                    asked, RequestOutcome.FAILED, nanos, isOfAccount && !followsPause, region);
         }
     }
 
@@ -163,6 +165,10 @@ final class RequestAccounting extends MeasuredRequest {
                 .mayHaveHeld(times.headAtNanos, OptionalLong.empty(), System.nanoTime());
     }
 
+    MeasuredRequest measured() {
+        return measured;
+    }
+
     long receivedAtNanos() {
         return times.receivedAtNanos;
     }
@@ -173,16 +179,6 @@ final class RequestAccounting extends MeasuredRequest {
 
     long deadlineNanos() {
         return times.deadlineNanos;
-    }
-
-    @Override
-    BodyExcerpt excerpt() {
-        return connection.excerptOf(head.request());
-    }
-
-    @Override
-    LoopCounts counts() {
-        return loop().counts(region);
     }
 
     private LoopContext loop() {

@@ -92,7 +92,7 @@ final class RequestChecks {
             Exchange exchange, Operation operation, CallerIdentity caller, ApiRequest read) {
         RequestAccounting accounting = exchange.accounting();
         accounting.parsed(caller.accountId(), read);
-        if (accounting.writes(operation) && accounting.followsPause()) {
+        if (accounting.measured().writes(operation) && accounting.followsPause()) {
             throw new ApiException(Overload.PAUSE.error());
         }
     }

@@ -44,8 +44,7 @@ import org.slf4j.LoggerFactory;
  * {@link #release}.
  */
 final class NodeShardPort implements ShardPort {
-    /** Operators know a shard's log lines by the name of its runner. */
-    private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeShardPort.class);
 
     /** Its lane and account in the {@link ScanLanes}; no key of the store begins like it. */
     private static final long CHANGE_LOG_LANE = Long.MAX_VALUE;
