@@ -190,8 +190,8 @@ final class ArchivedHistory {
     /** Without an upgrade, the shards of some histories run at a lower level than their nodes. */
     private boolean areEntriesDated() {
         return cluster.versions().isUpgrade()
-                ? cluster.versions().isInForce(FeatureLevel.DATINGS)
-                : cluster.setup().usual().snapshotLevel() >= FeatureLevel.DATINGS;
+                ? cluster.versions().isInForce(FeatureLevel.TIME_RECORDS)
+                : cluster.setup().usual().snapshotLevel() >= FeatureLevel.TIME_RECORDS;
     }
 
     private void watch(ArchiveStatus status) {

@@ -147,7 +147,7 @@ final class ChecksAtRest {
     }
 
     private void checkHealedRecords() {
-        if (!mixture.has(Feature.STREAMS) || !hasLevel(FeatureLevel.HEALED_STREAMS)) {
+        if (!mixture.has(Feature.STREAMS) || !hasLevel(FeatureLevel.STREAM_REPAIRS)) {
             return;
         }
         cluster.nodes().forEach(node -> node.changeFiles().reveal());

@@ -131,7 +131,7 @@ final class RollingUpgrade {
                         versions.offeredBy(node) == fromLevel
                                 && node.known()
                                         .find(node.id())
-                                        .filter(place -> !place.leaves())
+                                        .filter(place -> !place.isDraining())
                                         .isPresent());
     }
 

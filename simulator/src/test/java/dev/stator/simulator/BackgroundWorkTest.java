@@ -13,9 +13,9 @@ import dev.stator.api.shapes.WriteReturns;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
@@ -94,7 +94,7 @@ class BackgroundWorkTest {
                         cluster.nodes().getFirst(),
                         new PutItemRequest(
                                 TABLE,
-                                ItemForm.item(
+                                WorkloadItems.item(
                                         new ItemKey(TABLE, "k" + i, "s"), image, 1, paddingBytes),
                                 WriteCondition.NONE,
                                 ExpressionAttributes.NONE,
@@ -137,7 +137,7 @@ class BackgroundWorkTest {
             ApiRequest get =
                     new GetItemRequest(
                             TABLE,
-                            ItemForm.keyItem(new ItemKey(TABLE, "absent", "s")),
+                            WorkloadItems.keyItem(new ItemKey(TABLE, "absent", "s")),
                             ReadProjection.NONE,
                             consistent,
                             ExpressionAttributes.NONE,
@@ -201,7 +201,7 @@ class BackgroundWorkTest {
         }
         one.send(
                 one.cluster.nodes().getFirst(),
-                new UpdateTimeToLiveRequest(CalmCluster.TABLE, true, ItemForm.COUNT),
+                new UpdateTimeToLiveRequest(CalmCluster.TABLE, true, WorkloadItems.COUNT),
                 () -> {});
 
         one.secondsUntil(() -> one.items() <= items - round);

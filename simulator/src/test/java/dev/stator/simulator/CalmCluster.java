@@ -10,9 +10,9 @@ import dev.stator.api.shapes.ReturnValue;
 import dev.stator.api.shapes.WriteCondition;
 import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.Ballot;
@@ -158,7 +158,8 @@ abstract class CalmCluster {
         ItemKey key = new ItemKey(TABLE, "item" + item, "one");
         return new PutItemRequest(
                 TABLE,
-                ItemForm.item(key, ItemImage.of(OptionalLong.of(1), OptionalLong.empty()), 1, 0),
+                WorkloadItems.item(
+                        key, ItemImage.of(OptionalLong.of(1), OptionalLong.empty()), 1, 0),
                 WriteCondition.NONE,
                 ExpressionAttributes.NONE,
                 new WriteReturns(

@@ -15,9 +15,9 @@ import dev.stator.api.shapes.WriteCondition;
 import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.items.GetItemRequest;
 import dev.stator.router.operations.items.PutItemRequest;
@@ -136,7 +136,7 @@ class FairSharesTest {
         ItemImage image = ItemImage.of(OptionalLong.of(1), OptionalLong.empty());
         return new PutItemRequest(
                 OWN_TABLE,
-                ItemForm.item(
+                WorkloadItems.item(
                         new ItemKey(OWN_TABLE, "k" + key, "s" + sortKey), image, 1, paddingBytes),
                 WriteCondition.NONE,
                 ExpressionAttributes.NONE,
@@ -149,7 +149,7 @@ class FairSharesTest {
     private static ApiRequest get(int key) {
         return new GetItemRequest(
                 OWN_TABLE,
-                ItemForm.keyItem(new ItemKey(OWN_TABLE, "k" + key, "s0")),
+                WorkloadItems.keyItem(new ItemKey(OWN_TABLE, "k" + key, "s0")),
                 ReadProjection.NONE,
                 true,
                 ExpressionAttributes.NONE,
@@ -165,7 +165,7 @@ class FairSharesTest {
                                         Map.of(":pk", new AttributeValue.S("k" + key)))));
         return new QueryRequest(
                 OWN_TABLE,
-                QueryKeyCondition.of(ItemForm.PARTITION_KEY + " = :pk"),
+                QueryKeyCondition.of(WorkloadItems.PARTITION_KEY + " = :pk"),
                 true,
                 new RangeRead.Builder().consistentRead(true).expressionAttributes(values).build());
     }

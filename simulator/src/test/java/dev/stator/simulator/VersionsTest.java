@@ -21,12 +21,12 @@ class VersionsTest {
         }
         calm.cluster.nodes().stream().skip(1).forEach(SimulatedNode::start);
         calm.simulation.runFor(15 * CalmCluster.SECOND);
-        assertThat(versions.hasRisenTo(FeatureLevel.HEALED_STREAMS)).isFalse();
+        assertThat(versions.hasRisenTo(FeatureLevel.STREAM_REPAIRS)).isFalse();
 
         calm.cluster.nodes().getFirst().start();
         calm.simulation.runFor(15 * CalmCluster.SECOND);
 
-        assertThat(versions.hasRisenTo(FeatureLevel.HEALED_STREAMS)).isTrue();
+        assertThat(versions.hasRisenTo(FeatureLevel.STREAM_REPAIRS)).isTrue();
         assertThat(versions.isInForce(FeatureLevel.TRIGGERS)).isTrue();
     }
 }

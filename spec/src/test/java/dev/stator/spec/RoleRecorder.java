@@ -86,7 +86,7 @@ final class RoleRecorder {
                 }
                 case ReplicaRecord.Hosted hosted -> hosts(hosted.state());
                 case ReplicaRecord.Dropped dropped when hasLog -> {
-                    steps.add(new RoleStep.Forgot(self, dropped.left().orElseThrow().lsn()));
+                    steps.add(new RoleStep.Forgot(self, dropped.removal().orElseThrow().lsn()));
                     hasLog = false;
                     hasItems = false;
                     leads = false;
@@ -163,8 +163,8 @@ final class RoleRecorder {
                 case GroupMessage.Accept accept -> {
                     commits(accept.committedLsn());
                     proposes(accept.ballot(), accept.entries());
-                    if (accept.trimLsn() > trimLsn) {
-                        trimLsn = accept.trimLsn();
+                    if (accept.truncateLsn() > trimLsn) {
+                        trimLsn = accept.truncateLsn();
                         steps.add(new RoleStep.AllowedCut(self, trimLsn));
                     }
                 }

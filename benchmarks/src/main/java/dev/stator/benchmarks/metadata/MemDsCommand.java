@@ -20,12 +20,12 @@ import dev.stator.protocol.messages.MetadataMessage.FindPartition;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
 import dev.stator.protocol.messages.MetadataMessage.PartitionFound;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.TableChunk;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
-import dev.stator.protocol.messages.MetadataMessage.TablePiece;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
 import dev.stator.protocol.partitions.Members;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
@@ -47,7 +47,7 @@ public final class MemDsCommand {
     private static final int WRONG_USAGE = 2;
     private static final int NODES = 1_000;
     private static final int ZONES = 3;
-    private static final int PIECE_PARTITIONS = 256;
+    private static final int CHUNK_PARTITIONS = 256;
     private static final int ROUND_LOOKUPS = 1_000_000;
     private static final NodeId NODE = new NodeId(1, 1);
     private static final Address ROUTER = new Address(NODE, Address.Role.ROUTER, 0);
@@ -90,7 +90,7 @@ public final class MemDsCommand {
 
     private void answered(Envelope answer) {
         lastAnswer = answer;
-        if (answer.message() instanceof PartitionFound told && told.route().isPresent()) {
+        if (answer.message() instanceof PartitionFound reply && reply.route().isPresent()) {
             found++;
         }
     }
@@ -99,7 +99,7 @@ public final class MemDsCommand {
         long before = heapBytes();
         long beganNanos = System.nanoTime();
         for (int table = 1; table <= tables; table++) {
-            tell(new TableId(table), partitionsEach);
+            pushTable(new TableId(table), partitionsEach);
         }
         memDs.digest();
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
@@ -118,28 +118,28 @@ public final class MemDsCommand {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    private void tell(TableId id, int count) {
-        TableDescriptor outline =
+    private void pushTable(TableId id, int count) {
+        TableDescriptor header =
                 new TableDescriptor(
                         new TableIdentity("000000000000", "table-" + id.value(), id, 0),
                         TableStatus.ACTIVE,
                         TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S))),
                         TableSettings.of(TableSettings.Billing.provisioned(5, 5)),
                         List.of());
-        List<TableEntry> changed = List.of(new TableEntry(outline, 1, List.of()));
-        TableSlice none = new TableSlice(TableSlice.START, TableSlice.START, List.of());
-        for (int first = 0; first < count; first += PIECE_PARTITIONS) {
+        List<TableEntry> changed = List.of(new TableEntry(header, 1, List.of()));
+        TablePage none = new TablePage(TablePage.START, TablePage.START, List.of());
+        for (int first = 0; first < count; first += CHUNK_PARTITIONS) {
             PushTables push = new PushTables(++pushes, 1, 0, changed, List.of(), none);
-            PushPieces pieces = new PushPieces(push, List.of(piece(id, first, count)));
-            memDs.receive(new Envelope(Address.admin(NODE), Address.memDs(NODE), pieces), 0);
+            PushChunks chunks = new PushChunks(push, List.of(chunk(id, first, count)));
+            memDs.receive(new Envelope(Address.admin(NODE), Address.memDs(NODE), chunks), 0);
         }
     }
 
     /** Each partition has members of its own, and a leader. */
-    private TablePiece piece(TableId table, int first, int count) {
+    private TableChunk chunk(TableId table, int first, int count) {
         List<OwnedPartition> partitions = new ArrayList<>();
         List<GroupRoute> routes = new ArrayList<>();
-        for (int i = first; i < Math.min(count, first + PIECE_PARTITIONS); i++) {
+        for (int i = first; i < Math.min(count, first + CHUNK_PARTITIONS); i++) {
             long group = ++groups;
             List<Member> members = new ArrayList<>();
             for (int zone = 0; zone < ZONES; zone++) {
@@ -161,7 +161,7 @@ public final class MemDsCommand {
                             members,
                             1 + random.nextInt(1_000)));
         }
-        return new TablePiece(table, count, partitions, routes);
+        return new TableChunk(table, count, partitions, routes);
     }
 
     private void measureLookups(int tables, int rounds) {
@@ -194,8 +194,9 @@ public final class MemDsCommand {
     }
 
     private void lookUp(TableId table) {
-        FindPartition question =
-                new FindPartition(1, table, new Spot.At(PlacementKey.atHash(random.nextLong())));
-        memDs.receive(new Envelope(ROUTER, Address.memDs(NODE), question), 0);
+        FindPartition lookup =
+                new FindPartition(
+                        1, table, new PartitionSelector.At(PlacementKey.atHash(random.nextLong())));
+        memDs.receive(new Envelope(ROUTER, Address.memDs(NODE), lookup), 0);
     }
 }

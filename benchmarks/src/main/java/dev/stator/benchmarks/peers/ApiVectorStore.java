@@ -3,10 +3,10 @@ package dev.stator.benchmarks.peers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.load.BenchException;
 import java.io.IOException;
 import java.net.URI;
@@ -31,21 +31,21 @@ final class ApiVectorStore implements VectorStore {
     private static final int MARKERS = 100;
 
     private final boolean isStator;
-    private final Members members;
+    private final MemberProcesses members;
     private final Vectors data;
     private final String secret = UUID.randomUUID().toString();
     private final ClientLoop loop = new ClientLoop();
-    private final List<WaitingClient> clients = new ArrayList<>();
+    private final List<BlockingClient> clients = new ArrayList<>();
     private final List<String> requests = new ArrayList<>();
 
-    ApiVectorStore(boolean isStator, Members members, Vectors data) {
+    ApiVectorStore(boolean isStator, MemberProcesses members, Vectors data) {
         this.isStator = isStator;
         this.members = members;
         this.data = data;
         Endpoint endpoint = new Endpoint("api", URI.create("http://" + members.clientAddress(0)));
         Credentials credentials = new Credentials("BENCH", secret, "us-east-1", "dynamodb");
         for (int client = 0; client < CLIENTS; client++) {
-            clients.add(new WaitingClient(loop, endpoint, credentials, TIMEOUT_SECONDS));
+            clients.add(new BlockingClient(loop, endpoint, credentials, TIMEOUT_SECONDS));
         }
         for (int query = 0; query < data.queries().length; query++) {
             requests.add(request(data.queries()[query], data.tenantOfQuery(query)));
@@ -55,7 +55,7 @@ final class ApiVectorStore implements VectorStore {
     @Override
     public String load(Programs programs) throws IOException, InterruptedException, BenchException {
         Programs.Program program =
-                isStator ? programs.of(Kind.STATOR, Optional.empty()) : programs.dynoxide();
+                isStator ? programs.of(SystemKind.STATOR, Optional.empty()) : programs.dynoxide();
         List<String> command = new ArrayList<>(List.of(program.path().toString()));
         if (isStator) {
             String keys = "credentials: [{accessKeyId: BENCH, secretAccessKey: " + secret + "}]";
@@ -81,7 +81,7 @@ final class ApiVectorStore implements VectorStore {
         return program.version();
     }
 
-    private void createTable(WaitingClient client)
+    private void createTable(BlockingClient client)
             throws IOException, InterruptedException, BenchException {
         String table =
                 """
@@ -119,10 +119,10 @@ final class ApiVectorStore implements VectorStore {
         }
     }
 
-    private static void writeBatch(WaitingClient client, byte[] batch)
+    private static void writeBatch(BlockingClient client, byte[] batch)
             throws IOException, InterruptedException {
         for (int tries = 0; tries < BATCH_TRIES_MAX; tries++) {
-            WaitingClient.Response answer = client.call("BatchWriteItem", batch);
+            BlockingClient.Response answer = client.call("BatchWriteItem", batch);
             if (answer.isSuccess() && !answer.json().member("UnprocessedItems").hasValues()) {
                 return;
             }

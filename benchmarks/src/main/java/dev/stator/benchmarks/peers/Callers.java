@@ -3,7 +3,7 @@ package dev.stator.benchmarks.peers;
 import dev.stator.tools.load.BenchException;
 import dev.stator.tools.load.KeyChooser;
 import dev.stator.tools.load.Operation;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.Workload;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,9 +34,9 @@ final class Callers {
     record Request(Operation operation, long key, int items) {}
 
     /** Where the outcome of a request goes. */
-    interface Outcome {
+    interface Callback {
         /** Takes the type of the error, or null for a right answer. */
-        void tell(@Nullable String error);
+        void complete(@Nullable String error);
     }
 
     /** A client library. */
@@ -45,7 +45,7 @@ final class Callers {
          * Sends a request. Any thread tells its outcome once, at the latest after {@link
          * Database#TIMEOUT_MILLIS}.
          */
-        void send(int caller, Request request, Outcome outcome);
+        void send(int caller, Request request, Callback callback);
     }
 
     Callers(Client client, int count) {
@@ -54,8 +54,8 @@ final class Callers {
     }
 
     /** Sends the requests of a workload for that time, and waits for the last answers. */
-    Tally run(Workload workload, long keys, long nanos) throws InterruptedException {
-        KeyChooser chooser = Plan.distribution(workload).among(keys);
+    RequestStats run(Workload workload, long keys, long nanos) throws InterruptedException {
+        KeyChooser chooser = PeersPlan.distribution(workload).among(keys);
         return new Loop() {
             @Override
             @Nullable Request next(long nowNanos) {
@@ -72,12 +72,12 @@ final class Callers {
     /**
      * Writes a range of items. Batches that fail are sent again.
      *
-     * @param patience how long all batches may fail before the load is given up
+     * @param timeout how long all batches may fail before the load is given up
      */
-    void load(long from, long to, int batchItems, Duration patience)
+    void load(long from, long to, int batchItems, Duration timeout)
             throws InterruptedException, BenchException {
         ArrayDeque<Request> failed = new ArrayDeque<>();
-        Tally tally =
+        RequestStats stats =
                 new Loop() {
                     private long nextKey = from;
                     private long writtenNanos;
@@ -85,7 +85,7 @@ final class Callers {
                     @Override
                     @Nullable Request next(long nowNanos) {
                         if (!failed.isEmpty()) {
-                            return nowNanos - writtenNanos > patience.toNanos()
+                            return nowNanos - writtenNanos > timeout.toNanos()
                                     ? null
                                     : failed.remove();
                         }
@@ -97,22 +97,22 @@ final class Callers {
                     }
 
                     @Override
-                    void ended(Request request, boolean isRight, long nowNanos) {
-                        if (isRight) {
+                    void ended(Request request, boolean isCorrect, long nowNanos) {
+                        if (isCorrect) {
                             writtenNanos = nowNanos;
                         } else {
                             failed.add(request);
                         }
                     }
                 }.run();
-        if (tally.successes() < Math.ceilDiv(to - from, batchItems)) {
-            throw new BenchException("batches kept failing: " + tally.errors());
+        if (stats.successes() < Math.ceilDiv(to - from, batchItems)) {
+            throw new BenchException("batches kept failing: " + stats.errors());
         }
     }
 
     /** One run of all callers. Its monitor guards its state. Times count from its creation. */
     abstract class Loop {
-        private final Tally tally = new Tally();
+        private final RequestStats stats = new RequestStats();
         private final CountDownLatch busy = new CountDownLatch(count);
         private final long startNanos = System.nanoTime();
         private volatile boolean isAbandoned;
@@ -120,15 +120,15 @@ final class Callers {
         /** Null ends the caller that asks. */
         abstract @Nullable Request next(long nowNanos);
 
-        void ended(Request request, boolean isRight, long nowNanos) {}
+        void ended(Request request, boolean isCorrect, long nowNanos) {}
 
-        final Tally run() throws InterruptedException {
+        final RequestStats run() throws InterruptedException {
             try {
                 for (int caller = 0; caller < count; caller++) {
                     send(caller);
                 }
                 busy.await();
-                return tally;
+                return stats;
             } finally {
                 isAbandoned = true;
             }
@@ -155,11 +155,11 @@ final class Callers {
             long nowNanos = nowNanos();
             synchronized (this) {
                 if (error == null) {
-                    tally.success(request.operation(), nowNanos - sentNanos);
+                    stats.success(request.operation(), nowNanos - sentNanos);
                 } else {
-                    tally.error(error);
+                    stats.error(error);
                 }
-                tally.elapsed(Math.max(nowNanos, tally.elapsedNanos()));
+                stats.elapsed(Math.max(nowNanos, stats.elapsedNanos()));
                 ended(request, error == null, nowNanos);
             }
             if (error == null) {

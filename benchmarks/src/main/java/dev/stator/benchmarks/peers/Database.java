@@ -1,8 +1,8 @@
 package dev.stator.benchmarks.peers;
 
 import dev.stator.tools.load.BenchException;
-import dev.stator.tools.load.Tables;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.RequestStats;
+import dev.stator.tools.load.TableSpec;
 import dev.stator.tools.load.Workload;
 import java.io.IOException;
 
@@ -26,7 +26,7 @@ interface Database extends AutoCloseable {
      */
     default boolean prepare(Workload workload, long keys)
             throws IOException, InterruptedException, BenchException {
-        return workload.form() == Tables.Form.ITEMS && workload != Workload.TRANSACT;
+        return workload.form() == TableSpec.Form.ITEMS && workload != Workload.TRANSACT;
     }
 
     /** Who leads the table, and whom the client asks. */
@@ -35,9 +35,10 @@ interface Database extends AutoCloseable {
     }
 
     /** Keeps all connections busy with a workload for that time. */
-    Tally run(Workload workload, long keys, long nanos) throws InterruptedException, BenchException;
+    RequestStats run(Workload workload, long keys, long nanos)
+            throws InterruptedException, BenchException;
 
-    /** Closes the client. The processes belong to their {@link Members}. */
+    /** Closes the client. The processes belong to their {@link MemberProcesses}. */
     @Override
     void close();
 }

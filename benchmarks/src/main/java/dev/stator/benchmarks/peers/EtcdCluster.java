@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.stator.tools.load.BenchException;
-import dev.stator.tools.load.ItemForm;
+import dev.stator.tools.load.BenchItems;
 import dev.stator.tools.load.Operation;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.Workload;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -56,8 +56,8 @@ final class EtcdCluster implements Database {
     private static final int STATUS_TIMEOUT_SECONDS = 2;
 
     private final Programs.Program program;
-    private final Members members;
-    private final Plan.Size size;
+    private final MemberProcesses members;
+    private final PeersPlan.Size size;
     private final int[] fieldBytes;
     private final int valueBytes;
     private final int batchItems;
@@ -66,18 +66,19 @@ final class EtcdCluster implements Database {
     private final Callers callers;
     private volatile KVGrpc.KVStub leader;
 
-    EtcdCluster(Programs.Program program, Members members, Plan.Size size) {
+    EtcdCluster(Programs.Program program, MemberProcesses members, PeersPlan.Size size) {
         this.program = program;
         this.members = members;
         this.size = size;
-        this.fieldBytes = ItemForm.fieldSizesBytes(size.itemBytes());
+        this.fieldBytes = BenchItems.fieldSizesBytes(size.itemBytes());
         this.valueBytes =
-                IntStream.of(fieldBytes).sum() + fieldBytes.length * ItemForm.field(0).length();
+                IntStream.of(fieldBytes).sum() + fieldBytes.length * BenchItems.field(0).length();
         this.batchItems = Math.min(BATCH_ITEMS_MAX, BATCH_BYTES_MAX / size.itemBytes());
-        for (int member = 0; member < Members.COUNT; member++) {
+        for (int member = 0; member < MemberProcesses.COUNT; member++) {
             InetSocketAddress address =
                     new InetSocketAddress(
-                            InetAddress.ofLiteral(Members.HOST), members.clientPort(member));
+                            InetAddress.ofLiteral(MemberProcesses.HOST),
+                            members.clientPort(member));
             channels.add(
                     NettyChannelBuilder.forAddress(address)
                             .usePlaintext()
@@ -87,12 +88,12 @@ final class EtcdCluster implements Database {
         }
         this.leader = KVGrpc.newStub(channels.getFirst());
         this.callers =
-                new Callers((_, request, outcome) -> send(request, outcome), size.connections());
+                new Callers((_, request, callback) -> send(request, callback), size.connections());
     }
 
     @Override
     public void start() throws IOException, InterruptedException, BenchException {
-        for (int member = 0; member < Members.COUNT; member++) {
+        for (int member = 0; member < MemberProcesses.COUNT; member++) {
             // Later versions have this faster list of free pages by default, and lack the flag.
             members.start(
                     command(member),
@@ -105,13 +106,13 @@ final class EtcdCluster implements Database {
 
     private List<String> command(int member) {
         String cluster =
-                IntStream.range(0, Members.COUNT)
-                        .mapToObj(
-                                each -> Members.name(each) + "=http://" + members.peerAddress(each))
+                IntStream.range(0, MemberProcesses.COUNT)
+                        .mapToObj(each ->
+                                MemberProcesses.name(each) + "=http://" + members.peerAddress(each))
                         .collect(Collectors.joining(","));
         return List.of(
                 program.path().toString(),
-                "--name=" + Members.name(member),
+                "--name=" + MemberProcesses.name(member),
                 "--data-dir=" + members.dataDirectory(member),
                 "--initial-cluster=" + cluster,
                 "--listen-client-urls=http://" + members.clientAddress(member),
@@ -166,19 +167,19 @@ final class EtcdCluster implements Database {
     }
 
     @Override
-    public Tally run(Workload workload, long keys, long nanos)
+    public RequestStats run(Workload workload, long keys, long nanos)
             throws InterruptedException, BenchException {
         members.await("a leader of etcd", this::findLeader);
         return callers.run(workload, keys, nanos);
     }
 
-    private void send(Callers.Request request, Callers.Outcome outcome) {
+    private void send(Callers.Request request, Callers.Callback callback) {
         KVGrpc.KVStub stub = leader.withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         switch (request.operation()) {
             case PUT, UPDATE ->
                     stub.put(
                             put(request.key(), ThreadLocalRandom.current()),
-                            new Answer<>(outcome, _ -> null));
+                            new ResponseObserver<>(callback, _ -> null));
             case GET_STRONG, GET_EVENTUAL -> {
                 ByteString key = key(request.key());
                 stub.range(
@@ -186,16 +187,16 @@ final class EtcdCluster implements Database {
                                 .setKey(key)
                                 .setSerializable(request.operation() == Operation.GET_EVENTUAL)
                                 .build(),
-                        new Answer<>(outcome, found -> errorOf(found, key)));
+                        new ResponseObserver<>(callback, found -> errorOf(found, key)));
             }
             case BATCH_WRITE -> {
                 TxnRequest.Builder batch = TxnRequest.newBuilder();
                 for (long key = request.key(); key < request.key() + request.items(); key++) {
                     batch.addSuccess(
                             RequestOp.newBuilder()
-                                    .setRequestPut(put(key, ItemForm.loadedValues(key))));
+                                    .setRequestPut(put(key, BenchItems.loadedValues(key))));
                 }
-                stub.txn(batch.build(), new Answer<>(outcome, _ -> null));
+                stub.txn(batch.build(), new ResponseObserver<>(callback, _ -> null));
             }
             case QUERY, TRANSACT, PUT_INDEXED ->
                     throw new IllegalArgumentException("only Stator is asked for " + request);
@@ -203,7 +204,7 @@ final class EtcdCluster implements Database {
     }
 
     private static ByteString key(long index) {
-        return ByteString.copyFromUtf8(ItemForm.key(index));
+        return ByteString.copyFromUtf8(BenchItems.key(index));
     }
 
     /** The value has the names and values of the fields, one after the other. */
@@ -211,7 +212,7 @@ final class EtcdCluster implements Database {
         byte[] value = new byte[valueBytes];
         int offset = 0;
         for (int i = 0; i < fieldBytes.length; i++) {
-            byte[] name = ItemForm.field(i).getBytes(US_ASCII);
+            byte[] name = BenchItems.field(i).getBytes(US_ASCII);
             System.arraycopy(name, 0, value, offset, name.length);
             size.values().copy(random, value, offset + name.length, fieldBytes[i]);
             offset += name.length + fieldBytes[i];
@@ -226,20 +227,20 @@ final class EtcdCluster implements Database {
         if (found.getKvsCount() == 0) {
             return "ItemMissing";
         }
-        boolean isRight =
+        boolean isCorrect =
                 found.getKvs(0).getKey().equals(key)
                         && found.getKvs(0).getValue().size() == valueBytes;
-        return isRight ? null : "WrongItem";
+        return isCorrect ? null : "WrongItem";
     }
 
     /** Tells the outcome of a call when the call is complete. */
-    private static final class Answer<T> implements StreamObserver<T> {
-        private final Callers.Outcome outcome;
+    private static final class ResponseObserver<T> implements StreamObserver<T> {
+        private final Callers.Callback callback;
         private final Function<T, @Nullable String> check;
         private @Nullable String error = "NoAnswer";
 
-        Answer(Callers.Outcome outcome, Function<T, @Nullable String> check) {
-            this.outcome = outcome;
+        ResponseObserver(Callers.Callback callback, Function<T, @Nullable String> check) {
+            this.callback = callback;
             this.check = check;
         }
 
@@ -253,13 +254,13 @@ final class EtcdCluster implements Database {
             // The descriptions of etcd are few and name the cause; those of gRPC differ each time.
             Status status = Status.fromThrowable(failure);
             String description = String.valueOf(status.getDescription());
-            outcome.tell(
+            callback.complete(
                     description.startsWith("etcdserver:") ? description : status.getCode().name());
         }
 
         @Override
         public void onCompleted() {
-            outcome.tell(error);
+            callback.complete(error);
         }
     }
 

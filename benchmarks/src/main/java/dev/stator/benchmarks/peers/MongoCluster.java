@@ -13,8 +13,8 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.InsertManyOptions;
 import com.mongodb.client.model.ReplaceOptions;
 import dev.stator.tools.load.BenchException;
-import dev.stator.tools.load.ItemForm;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.BenchItems;
+import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,8 +54,8 @@ final class MongoCluster implements Database {
     private static final InsertManyOptions UNORDERED = new InsertManyOptions().ordered(false);
 
     private final Programs.Program program;
-    private final Members members;
-    private final Plan.Size size;
+    private final MemberProcesses members;
+    private final PeersPlan.Size size;
     private final int[] fieldBytes;
     private final int batchItems;
 
@@ -69,14 +69,14 @@ final class MongoCluster implements Database {
 
     private final MongoCollection<RawBsonDocument> eventual;
 
-    MongoCluster(Programs.Program program, Members members, Plan.Size size) {
+    MongoCluster(Programs.Program program, MemberProcesses members, PeersPlan.Size size) {
         this.program = program;
         this.members = members;
         this.size = size;
-        this.fieldBytes = ItemForm.fieldSizesBytes(size.itemBytes());
+        this.fieldBytes = BenchItems.fieldSizesBytes(size.itemBytes());
         this.batchItems = Math.min(BATCH_ITEMS_MAX, BATCH_BYTES_MAX / size.itemBytes());
         String hosts =
-                IntStream.range(0, Members.COUNT)
+                IntStream.range(0, MemberProcesses.COUNT)
                         .mapToObj(members::clientAddress)
                         .collect(Collectors.joining(","));
         // Retryable writes cost the server a record of each; the other systems keep none.
@@ -101,19 +101,20 @@ final class MongoCluster implements Database {
         }
         this.callers =
                 new Callers(
-                        (caller, request, outcome) ->
-                                threads.get(caller).execute(() -> outcome.tell(errorOf(request))),
+                        (caller, request, callback) ->
+                                threads.get(caller)
+                                        .execute(() -> callback.complete(errorOf(request))),
                         size.connections());
     }
 
     @Override
     public void start() throws IOException, InterruptedException, BenchException {
-        for (int member = 0; member < Members.COUNT; member++) {
+        for (int member = 0; member < MemberProcesses.COUNT; member++) {
             members.start(
                     List.of(
                             program.path().toString(),
                             "--replSet=" + SET,
-                            "--bind_ip=" + Members.HOST,
+                            "--bind_ip=" + MemberProcesses.HOST,
                             "--port=" + members.clientPort(member),
                             "--dbpath=" + Files.createDirectories(members.dataDirectory(member)),
                             "--nounixsocket",
@@ -137,7 +138,7 @@ final class MongoCluster implements Database {
     /** Initiates the set where needed, and tells whether it has a primary and two secondaries. */
     private boolean isFormed(MongoClient first) throws IOException {
         List<Document> all =
-                IntStream.range(0, Members.COUNT)
+                IntStream.range(0, MemberProcesses.COUNT)
                         .mapToObj(member ->
                                 new Document(ID, member)
                                         .append("host", members.clientAddress(member)))
@@ -184,7 +185,7 @@ final class MongoCluster implements Database {
     }
 
     @Override
-    public Tally run(Workload workload, long keys, long nanos) throws InterruptedException {
+    public RequestStats run(Workload workload, long keys, long nanos) throws InterruptedException {
         return callers.run(workload, keys, nanos);
     }
 
@@ -203,7 +204,7 @@ final class MongoCluster implements Database {
                             new BsonDocument(
                                     "$set",
                                     new BsonDocument(
-                                            ItemForm.field(0), text(fieldBytes[0], random)));
+                                            BenchItems.field(0), text(fieldBytes[0], random)));
                     yield written.updateOne(key, set).getMatchedCount() == 1 ? null : "ItemMissing";
                 }
                 case GET_STRONG -> errorOfRead(consistent, key);
@@ -211,7 +212,7 @@ final class MongoCluster implements Database {
                 case BATCH_WRITE -> {
                     written.insertMany(
                             LongStream.range(request.key(), request.key() + request.items())
-                                    .mapToObj(index -> item(index, ItemForm.loadedValues(index)))
+                                    .mapToObj(index -> item(index, BenchItems.loadedValues(index)))
                                     .toList(),
                             UNORDERED);
                     yield null;
@@ -239,20 +240,20 @@ final class MongoCluster implements Database {
         if (found == null) {
             return "ItemMissing";
         }
-        boolean isRight =
+        boolean isCorrect =
                 key.getString(ID).equals(found.get(ID))
                         && found.getByteBuffer().remaining() >= size.itemBytes();
-        return isRight ? null : "WrongItem";
+        return isCorrect ? null : "WrongItem";
     }
 
     private static BsonDocument key(long index) {
-        return new BsonDocument(ID, new BsonString(ItemForm.key(index)));
+        return new BsonDocument(ID, new BsonString(BenchItems.key(index)));
     }
 
     private BsonDocument item(long index, RandomGenerator random) {
         BsonDocument item = key(index);
         for (int i = 0; i < fieldBytes.length; i++) {
-            item.append(ItemForm.field(i), text(fieldBytes[i], random));
+            item.append(BenchItems.field(i), text(fieldBytes[i], random));
         }
         return item;
     }

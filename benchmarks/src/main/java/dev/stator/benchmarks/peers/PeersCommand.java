@@ -26,7 +26,7 @@ public final class PeersCommand {
     private final PrintStream errors;
     private final Map<String, String> environment;
     private final PeersOptions options = new PeersOptions();
-    private final Map<Kind, Programs.Program> programs = new EnumMap<>(Kind.class);
+    private final Map<SystemKind, Programs.Program> programs = new EnumMap<>(SystemKind.class);
 
     /** Set by Ctrl-C. What fails afterwards fails for that reason, and is not reported. */
     private volatile boolean isStopped;
@@ -55,8 +55,8 @@ public final class PeersCommand {
         if (help != null) {
             return help;
         }
-        Plan plan;
-        Plan.Size size;
+        PeersPlan plan;
+        PeersPlan.Size size;
         try {
             plan = options.plan();
             size = options.size();
@@ -82,10 +82,10 @@ public final class PeersCommand {
         }
     }
 
-    private boolean compare(Plan plan, Plan.Size size)
+    private boolean compare(PeersPlan plan, PeersPlan.Size size)
             throws IOException, InterruptedException, BenchException {
         Path root = Path.of(environment.getOrDefault("BENCH_ROOT", ".")).toAbsolutePath();
-        for (Kind kind : plan.kinds()) {
+        for (SystemKind kind : plan.kinds()) {
             programs.put(
                     kind, new Programs(root, environment, this::note).of(kind, options.baseline()));
         }
@@ -97,7 +97,8 @@ public final class PeersCommand {
         java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
         try (Workspace workspace = new Workspace(options.directory())) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(workspace)));
-            return new Contest(plan, size, workspace, this::note, this::report).run(this::database);
+            return new PeerComparison(plan, size, workspace, this::note, this::report)
+                    .run(this::database);
         }
     }
 
@@ -112,7 +113,7 @@ public final class PeersCommand {
         workspace.closeOnExit();
     }
 
-    private Database database(Kind kind, Members members, Plan.Size size) {
+    private Database database(SystemKind kind, MemberProcesses members, PeersPlan.Size size) {
         Programs.Program program = Objects.requireNonNull(programs.get(kind));
         return switch (kind) {
             case STATOR, BASELINE -> new StatorCluster(program, members, size);

@@ -1,6 +1,6 @@
 package dev.stator.benchmarks.peers;
 
-import dev.stator.tools.load.Tables;
+import dev.stator.tools.load.TableSpec;
 import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import java.nio.file.Path;
@@ -112,12 +112,12 @@ final class PeersOptions {
                         "2 wrong flags.");
     }
 
-    private OptionSpec option(String name, String label, String says, String value) {
+    private OptionSpec option(String name, String label, String description, String value) {
         OptionSpec option =
                 OptionSpec.builder(name)
                         .type(String.class)
                         .paramLabel(label)
-                        .description(says + " Default: " + value + ".")
+                        .description(description + " Default: " + value + ".")
                         .defaultValue(value)
                         .build();
         spec.addOption(option);
@@ -136,17 +136,17 @@ final class PeersOptions {
         return Optional.ofNullable(baseline.getValue());
     }
 
-    Plan plan() {
-        List<Kind> kinds = list(systems).stream().map(Kind::of).sorted().toList();
-        if (kinds.contains(Kind.BASELINE) != baseline().isPresent()) {
+    PeersPlan plan() {
+        List<SystemKind> kinds = list(systems).stream().map(SystemKind::of).sorted().toList();
+        if (kinds.contains(SystemKind.BASELINE) != baseline().isPresent()) {
             throw new IllegalArgumentException(
                     "--baseline and the system baseline need each other");
         }
-        return new Plan(
+        return new PeersPlan(
                 kinds,
                 keys(),
                 list(workload).stream().map(PeersOptions::workload).toList(),
-                new Plan.Timing(
+                new PeersPlan.Timing(
                         seconds(warmUp, 0),
                         seconds(duration, 1),
                         number(rounds, 1, ROUNDS_MAX),
@@ -162,10 +162,10 @@ final class PeersOptions {
                 .toList();
     }
 
-    Plan.Size size() {
-        return new Plan.Size(
+    PeersPlan.Size size() {
+        return new PeersPlan.Size(
                 keys().getLast(),
-                number(itemBytes, Tables.ITEM_BYTES_MIN, Tables.ITEM_BYTES_MAX),
+                number(itemBytes, TableSpec.ITEM_BYTES_MIN, TableSpec.ITEM_BYTES_MAX),
                 ValueText.of(values.getValue()),
                 number(connections, 1, CONNECTIONS_MAX),
                 number(memory, MEMORY_MEBIBYTES_MIN, MEMORY_MEBIBYTES_MAX));

@@ -23,13 +23,13 @@ final class PgVectorStore implements VectorStore {
     /** A longer vector does not fit into a page. */
     private static final int INLINE_DIMENSIONS_MAX = 2_000;
 
-    private final Members members;
+    private final MemberProcesses members;
     private final Vectors data;
     private final String password = UUID.randomUUID().toString();
     private final List<Connection> connections = new ArrayList<>();
     private final List<PreparedStatement> searches = new ArrayList<>();
 
-    PgVectorStore(Members members, Vectors data) {
+    PgVectorStore(MemberProcesses members, Vectors data) {
         this.members = members;
         this.data = data;
     }
@@ -75,7 +75,10 @@ final class PgVectorStore implements VectorStore {
         long mebibytes =
                 128 + ((8L * data.stored().length * data.dimensions() * Float.BYTES) >> 20);
         server.addAll(List.of(postgres.toString(), directory, "--port=" + members.clientPort(0)));
-        server.addAll(List.of("--listen_addresses=" + Members.HOST, "--unix_socket_directories="));
+        server.addAll(
+                List.of(
+                        "--listen_addresses=" + MemberProcesses.HOST,
+                        "--unix_socket_directories="));
         server.addAll(List.of("--shared_buffers=" + mebibytes + "MB", "--jit=off"));
         members.start(server, Map.of());
     }
@@ -115,7 +118,7 @@ final class PgVectorStore implements VectorStore {
 
     /** Parallel workers pay only on processors that the clients leave idle. */
     @Override
-    public void expect(int clients) throws IOException {
+    public void tuneFor(int clients) throws IOException {
         int workers = Math.max(0, Runtime.getRuntime().availableProcessors() / clients - 1);
         for (Connection connection : connections) {
             try (Statement sql = connection.createStatement()) {

@@ -25,7 +25,7 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
     /** A program, and the first line of what it says to {@code --version}. */
     record Program(Path path, String version) {}
 
-    Program of(Kind kind, Optional<Path> baseline)
+    Program of(SystemKind kind, Optional<Path> baseline)
             throws IOException, InterruptedException, BenchException {
         Path path =
                 switch (kind) {

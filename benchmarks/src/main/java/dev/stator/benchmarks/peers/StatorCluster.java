@@ -4,19 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.load.BenchClient;
 import dev.stator.tools.load.BenchException;
+import dev.stator.tools.load.BenchProgress;
 import dev.stator.tools.load.Driver;
-import dev.stator.tools.load.Pace;
-import dev.stator.tools.load.Progress;
+import dev.stator.tools.load.Pacing;
 import dev.stator.tools.load.RequestSource;
+import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.TableLoader;
-import dev.stator.tools.load.Tables;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.TableSpec;
 import dev.stator.tools.load.Workload;
 import java.io.IOException;
 import java.net.URI;
@@ -44,29 +44,29 @@ final class StatorCluster implements Database {
     private final Credentials credentials = signedBy(secret);
 
     private final Programs.Program program;
-    private final Members members;
-    private final Plan.Size size;
-    private final Tables tables;
+    private final MemberProcesses members;
+    private final PeersPlan.Size size;
+    private final TableSpec tables;
     private final List<Endpoint> endpoints;
     private final ClientLoop loop = new ClientLoop();
     private final SplittableRandom random = new SplittableRandom(1);
     private final BenchClient client;
     private final TableLoader loader;
 
-    StatorCluster(Programs.Program program, Members members, Plan.Size size) {
+    StatorCluster(Programs.Program program, MemberProcesses members, PeersPlan.Size size) {
         this.program = program;
         this.members = members;
         this.size = size;
-        this.tables = new Tables("bench", size.itemBytes(), size.values());
+        this.tables = new TableSpec("bench", size.itemBytes(), size.values());
         this.endpoints =
-                IntStream.range(0, Members.COUNT)
+                IntStream.range(0, MemberProcesses.COUNT)
                         .mapToObj(member ->
                                 new Endpoint(
                                         "stator",
                                         URI.create("http://" + members.clientAddress(member))))
                         .toList();
-        this.client = new BenchClient(List.of(loop), endpoints, credentials, Progress.NONE);
-        this.loader = new TableLoader(client, tables, Tables.Form.ITEMS);
+        this.client = new BenchClient(List.of(loop), endpoints, credentials, BenchProgress.NONE);
+        this.loader = new TableLoader(client, tables, TableSpec.Form.ITEMS);
     }
 
     private static Credentials signedBy(String secret) {
@@ -80,7 +80,7 @@ final class StatorCluster implements Database {
         String options =
                 System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "")
                         + " -XX:-UseDynamicNumberOfCompilerThreads";
-        for (int member = 0; member < Members.COUNT; member++) {
+        for (int member = 0; member < MemberProcesses.COUNT; member++) {
             members.start(
                     List.of(
                             program.path().toString(),
@@ -88,7 +88,7 @@ final class StatorCluster implements Database {
                             "--config",
                             file.toString(),
                             "--name",
-                            Members.name(member)),
+                            MemberProcesses.name(member)),
                     Map.of(
                             "STATOR_MEMORY",
                             size.memoryMebibytes() + "m",
@@ -99,7 +99,7 @@ final class StatorCluster implements Database {
             members.await(
                     "Stator at " + endpoint.uri(),
                     () -> listTables(endpoint, credentials).isSuccess());
-            WaitingClient.Response wrong = listTables(endpoint, signedBy("wrong"));
+            BlockingClient.Response wrong = listTables(endpoint, signedBy("wrong"));
             if (!wrong.errorType().equals("InvalidSignatureException")) {
                 throw new BenchException(
                         endpoint.uri() + " does not refuse a wrong secret: " + wrong.text());
@@ -107,19 +107,21 @@ final class StatorCluster implements Database {
         }
         client.connect(new Driver.Settings(size.connections(), TIMEOUT_MILLIS));
         loader.create();
-        members.await("leaders on all nodes", () -> leadersByNode().size() == Members.COUNT);
+        members.await(
+                "leaders on all nodes", () -> leadersByNode().size() == MemberProcesses.COUNT);
     }
 
-    private WaitingClient.Response listTables(Endpoint endpoint, Credentials caller)
+    private BlockingClient.Response listTables(Endpoint endpoint, Credentials caller)
             throws IOException, InterruptedException {
-        try (WaitingClient node = new WaitingClient(loop, endpoint, caller, CALL_TIMEOUT_SECONDS)) {
+        try (BlockingClient node =
+                new BlockingClient(loop, endpoint, caller, CALL_TIMEOUT_SECONDS)) {
             return node.call("ListTables", "{}".getBytes(UTF_8));
         }
     }
 
     private Map<String, Long> leadersByNode() throws IOException, InterruptedException {
-        try (WaitingClient admin =
-                new WaitingClient(loop, endpoints.getFirst(), credentials, CALL_TIMEOUT_SECONDS)) {
+        try (BlockingClient admin =
+                new BlockingClient(loop, endpoints.getFirst(), credentials, CALL_TIMEOUT_SECONDS)) {
             return new AdminClient(admin)
                     .groups().stream()
                             .filter(group ->
@@ -145,7 +147,7 @@ final class StatorCluster implements Database {
     @Override
     public boolean prepare(Workload workload, long keys)
             throws IOException, InterruptedException, BenchException {
-        if (workload.form() != Tables.Form.ITEMS) {
+        if (workload.form() != TableSpec.Form.ITEMS) {
             TableLoader own = new TableLoader(client, tables, workload.form());
             own.create();
             own.write(0, keys);
@@ -159,8 +161,8 @@ final class StatorCluster implements Database {
                 new StringBuilder(
                         "credentials: [{accessKeyId: %s, secretAccessKey: \"%s\", operator: true}]\nnodes:\n"
                                 .formatted(KEY, secret));
-        for (int member = 0; member < Members.COUNT; member++) {
-            String name = Members.name(member);
+        for (int member = 0; member < MemberProcesses.COUNT; member++) {
+            String name = MemberProcesses.name(member);
             text.append(
                     "  - {name: %s, zone: %s, rpc: \"%s\", http: \"%s\", dataDir: %s}\n"
                             .formatted(
@@ -187,15 +189,15 @@ final class StatorCluster implements Database {
     }
 
     @Override
-    public Tally run(Workload workload, long keys, long nanos)
+    public RequestStats run(Workload workload, long keys, long nanos)
             throws InterruptedException, BenchException {
         RequestSource.KeySpace space =
-                new RequestSource.KeySpace(keys, Plan.distribution(workload));
+                new RequestSource.KeySpace(keys, PeersPlan.distribution(workload));
         List<RequestSource> sources = new ArrayList<>();
         for (int i = 0; i < client.drivers(); i++) {
             sources.add(RequestSource.of(workload, tables, space, random.split()));
         }
-        return client.drive(workload.label(), sources, new Pace.ClosedLoop(), nanos);
+        return client.drive(workload.label(), sources, new Pacing.ClosedLoop(), nanos);
     }
 
     @Override

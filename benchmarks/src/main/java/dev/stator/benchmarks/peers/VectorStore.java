@@ -14,7 +14,7 @@ interface VectorStore extends AutoCloseable {
     List<Vectors.Hit> search(int client, int query) throws IOException, InterruptedException;
 
     /** Tunes the server for that many busy clients. */
-    default void expect(int clients) throws IOException {}
+    default void tuneFor(int clients) throws IOException {}
 
     @Override
     void close() throws IOException;

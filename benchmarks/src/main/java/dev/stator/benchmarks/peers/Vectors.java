@@ -60,17 +60,17 @@ record Vectors(int tenants, float[][] stored, float[][] queries) {
                         .limit(TOP_K)
                         .toList();
         Set<Integer> seen = new HashSet<>();
-        boolean isRight = answer.size() == best.size();
-        for (int rank = 0; isRight && rank < best.size(); rank++) {
+        boolean isCorrect = answer.size() == best.size();
+        for (int rank = 0; isCorrect && rank < best.size(); rank++) {
             Hit hit = answer.get(rank);
-            isRight =
+            isCorrect =
                     hit.id >= first
                             && hit.id < first + perTenant()
                             && seen.add(hit.id)
                             && Math.abs(hit.distance - all.get(hit.id - first).distance) < TOLERANCE
                             && Math.abs(hit.distance - best.get(rank).distance) < TOLERANCE;
         }
-        if (!isRight) {
+        if (!isCorrect) {
             throw new BenchException("wrong answer " + answer + "; brute force finds " + best);
         }
     }

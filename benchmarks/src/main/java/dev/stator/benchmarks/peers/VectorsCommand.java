@@ -65,8 +65,8 @@ public final class VectorsCommand implements Callable<Integer> {
 
     private boolean hasFailed;
 
-    private interface Step {
-        void take(Runner runner) throws IOException, InterruptedException, BenchException;
+    private interface RunnerAction {
+        void apply(Runner runner) throws IOException, InterruptedException, BenchException;
     }
 
     @Override
@@ -118,13 +118,14 @@ public final class VectorsCommand implements Callable<Integer> {
         }
     }
 
-    private void inTurn(List<Runner> runners, Step step) throws InterruptedException {
+    private void inTurn(List<Runner> runners, RunnerAction action) throws InterruptedException {
         for (Runner runner : runners.stream().filter(each -> each.failure.isEmpty()).toList()) {
             try {
-                step.take(runner);
-                runner.settle();
+                action.apply(runner);
+                runner.awaitIdle();
             } catch (IOException | BenchException e) {
-                runner.failure = "does not run: " + runner.members.death().orElse(e.getMessage());
+                runner.failure =
+                        "does not run: " + runner.members.exitReport().orElse(e.getMessage());
                 hasFailed |= runner.name.equals("stator");
             }
         }
@@ -160,7 +161,7 @@ public final class VectorsCommand implements Callable<Integer> {
     /** One system in one case. */
     private final class Runner {
         final String name;
-        final Members members;
+        final MemberProcesses members;
         final Vectors data;
         final VectorStore store;
         final AtomicInteger sent = new AtomicInteger();
@@ -169,7 +170,7 @@ public final class VectorsCommand implements Callable<Integer> {
         final Histogram latencyNanos = new Histogram(3);
         String failure = "";
 
-        Runner(String name, Members members, Vectors data) {
+        Runner(String name, MemberProcesses members, Vectors data) {
             this.name = name;
             this.members = members;
             this.data = data;
@@ -201,7 +202,7 @@ public final class VectorsCommand implements Callable<Integer> {
         }
 
         /** Waits for background work, which would slow the next system down. */
-        void settle() throws InterruptedException {
+        void awaitIdle() throws InterruptedException {
             for (int poll = 0; poll < SETTLE_POLLS_MAX; poll++) {
                 long before = members.processorNanos();
                 Thread.sleep(SETTLE_POLL);
@@ -225,7 +226,7 @@ public final class VectorsCommand implements Callable<Integer> {
         /** Returns the seconds until the last answer. */
         double drive(int clients, int turnSeconds, LongConsumer latencies)
                 throws IOException, InterruptedException {
-            store.expect(clients);
+            store.tuneFor(clients);
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(turnSeconds);
             return Parallel.run(
                     clients,

@@ -26,7 +26,7 @@ public final class Workspace implements AutoCloseable {
     private final Path directory;
     private final boolean isKept;
     private final FileChannel lock;
-    private final List<Members> running = new ArrayList<>();
+    private final List<MemberProcesses> running = new ArrayList<>();
     private boolean isClosed;
 
     /** Uses that directory and keeps it, or else a temporary one. */
@@ -48,7 +48,8 @@ public final class Workspace implements AutoCloseable {
     }
 
     /** The place of a cluster. What an interrupted load left there is deleted. */
-    Members members(Kind kind, Plan.Size size) throws IOException, BenchException {
+    MemberProcesses members(SystemKind kind, PeersPlan.Size size)
+            throws IOException, BenchException {
         return members(
                 kind.label()
                         + "-"
@@ -59,7 +60,7 @@ public final class Workspace implements AutoCloseable {
                         + size.values().label());
     }
 
-    synchronized Members members(String name) throws IOException, BenchException {
+    synchronized MemberProcesses members(String name) throws IOException, BenchException {
         if (isClosed) {
             throw new IOException("the run was stopped");
         }
@@ -67,22 +68,22 @@ public final class Workspace implements AutoCloseable {
         if (!Files.exists(own.resolve(LOADED))) {
             delete(own);
         }
-        Members members = new Members(own);
+        MemberProcesses members = new MemberProcesses(own);
         running.add(members);
         return members;
     }
 
     /** Whether the cluster has the items of the largest size. */
-    static boolean isLoaded(Members members) {
+    static boolean isLoaded(MemberProcesses members) {
         return Files.exists(members.directory().resolve(LOADED));
     }
 
-    static void markLoaded(Members members) throws IOException {
+    static void markLoaded(MemberProcesses members) throws IOException {
         Files.writeString(members.directory().resolve(LOADED), "");
     }
 
     /** Ends a cluster, and deletes it unless a later run can use it. */
-    synchronized void release(Members members) throws IOException {
+    synchronized void release(MemberProcesses members) throws IOException {
         if (running.remove(members)) {
             boolean stays = isKept && isLoaded(members);
             members.stop(stays ? CLEAN_STOP_LIMIT : Duration.ZERO);
@@ -96,7 +97,7 @@ public final class Workspace implements AutoCloseable {
     public synchronized void close() throws IOException {
         isClosed = true;
         try {
-            for (Members members : List.copyOf(running)) {
+            for (MemberProcesses members : List.copyOf(running)) {
                 release(members);
             }
         } finally {

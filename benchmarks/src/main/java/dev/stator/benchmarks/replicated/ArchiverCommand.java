@@ -41,25 +41,31 @@ public final class ArchiverCommand implements Callable<Integer> {
             System.err.println("bench-archiver: --writes, --groups and --seconds must be positive");
             return 2;
         }
-        Load load = new Load(WRITERS, ITEMS);
+        WriteLoad load = new WriteLoad(WRITERS, ITEMS);
         Path own = Files.createTempDirectory(directory, "bench-archiver-");
-        FoldedWrites.Result folded;
+        CompactedWrites.Result compacted;
         try {
-            folded = new FoldedWrites(new DirectoryObjectStore(own), load, groups).run(writes);
+            compacted =
+                    new CompactedWrites(new DirectoryObjectStore(own), load, groups).run(writes);
         } finally {
-            Comparison.delete(own);
+            StorageComparison.delete(own);
         }
-        double perSecond = writes * NANOS / folded.elapsedNanos();
+        double perSecond = writes * NANOS / compacted.elapsedNanos();
         System.out.printf(
                 Locale.ROOT,
                 "one archiver: %,.0f writes/s, %.1f us of processor time each; %,d writes read back; each byte written %.1f times%n",
                 perSecond,
-                folded.cpuNanos() / 1e3 / writes,
+                compacted.cpuNanos() / 1e3 / writes,
                 writes,
-                folded.timesWritten());
+                compacted.timesWritten());
         long millis = TimeUnit.SECONDS.toMillis(seconds);
-        Slice nodes =
-                new Comparison(List.of(Kind.parse("stator-16")), load, directory, millis, millis)
+        RoundResult nodes =
+                new StorageComparison(
+                                List.of(ContenderKind.parse("stator-16")),
+                                load,
+                                directory,
+                                millis,
+                                millis)
                         .run(1, (_, _) -> {})
                         .firstEntry()
                         .getValue()

@@ -6,21 +6,21 @@ import java.nio.file.Path;
 
 /** The floor as a contender: the payloads of a load in a log that is nothing else. */
 final class BareWrites implements Contender {
-    private final Load load;
+    private final WriteLoad load;
     private final BareLog log;
-    private final BareLog.Outcome[] outcomes;
+    private final BareLog.WriteCallback[] outcomes;
 
-    BareWrites(Path directory, Load load, Outcomes outcomes) throws IOException {
+    BareWrites(Path directory, WriteLoad load, Outcomes outcomes) throws IOException {
         this.load = load;
-        this.outcomes = new BareLog.Outcome[load.writers()];
+        this.outcomes = new BareLog.WriteCallback[load.writers()];
         for (int i = 0; i < this.outcomes.length; i++) {
             this.outcomes[i] = outcome(outcomes, i);
         }
         this.log = new BareLog(directory);
     }
 
-    private static BareLog.Outcome outcome(Outcomes outcomes, int writer) {
-        return new BareLog.Outcome() {
+    private static BareLog.WriteCallback outcome(Outcomes outcomes, int writer) {
+        return new BareLog.WriteCallback() {
             @Override
             public void durable() {
                 outcomes.acknowledged(writer);

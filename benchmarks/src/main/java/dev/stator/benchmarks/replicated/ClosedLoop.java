@@ -25,15 +25,15 @@ final class ClosedLoop implements Contender.Outcomes {
         ENDING
     }
 
-    private final Load load;
+    private final WriteLoad load;
     private final Writer[] writers;
     private final CountDownLatch busy;
     private volatile Phase phase = Phase.WARM_UP;
 
     /** Set before the first write. */
-    private volatile Contender contender = NOBODY;
+    private volatile Contender contender = NO_CONTENDER;
 
-    private static final Contender NOBODY =
+    private static final Contender NO_CONTENDER =
             new Contender() {
                 @Override
                 public void write(int writer, int item) {
@@ -59,7 +59,7 @@ final class ClosedLoop implements Contender.Outcomes {
         }
     }
 
-    ClosedLoop(Load load) {
+    ClosedLoop(WriteLoad load) {
         this.load = load;
         this.busy = new CountDownLatch(load.writers());
         this.writers = new Writer[load.writers()];
@@ -69,11 +69,11 @@ final class ClosedLoop implements Contender.Outcomes {
     }
 
     /** Warms up, measures, and waits for the writes under way. */
-    Slice run(Contender writing, long warmUpMillis, long millis) throws InterruptedException {
+    RoundResult run(Contender writing, long warmUpMillis, long millis) throws InterruptedException {
         return run(writing, warmUpMillis, millis, LAST_WRITES_MILLIS_MAX);
     }
 
-    Slice run(Contender writing, long warmUpMillis, long millis, long lastMillisMax)
+    RoundResult run(Contender writing, long warmUpMillis, long millis, long lastMillisMax)
             throws InterruptedException {
         contender = writing;
         for (int i = 0; i < writers.length; i++) {
@@ -88,7 +88,7 @@ final class ClosedLoop implements Contender.Outcomes {
         long elapsed = System.nanoTime() - begin;
         cpuNanos = processCpuNanos() - cpuNanos;
         boolean ended = busy.await(lastMillisMax, TimeUnit.MILLISECONDS);
-        return slice(elapsed, cpuNanos, ended ? 0 : busy.getCount());
+        return result(elapsed, cpuNanos, ended ? 0 : busy.getCount());
     }
 
     static long processCpuNanos() {
@@ -99,7 +99,7 @@ final class ClosedLoop implements Contender.Outcomes {
     }
 
     /** Nobody records any more, not even those whose write is not answered yet. */
-    private Slice slice(long elapsedNanos, long cpuNanos, long unanswered) {
+    private RoundResult result(long elapsedNanos, long cpuNanos, long unanswered) {
         Histogram nanos = new Histogram(NANOS_MAX, DIGITS);
         Map<String, Long> failures = new TreeMap<>();
         for (Writer writer : writers) {
@@ -109,7 +109,7 @@ final class ClosedLoop implements Contender.Outcomes {
         if (unanswered > 0) {
             failures.put("not answered", unanswered);
         }
-        return new Slice(nanos, elapsedNanos, cpuNanos, failures);
+        return new RoundResult(nanos, elapsedNanos, cpuNanos, failures);
     }
 
     private void start(int number) {
@@ -124,16 +124,16 @@ final class ClosedLoop implements Contender.Outcomes {
             Writer writer = writers[number];
             writer.nanos.recordValue(Math.min(NANOS_MAX, System.nanoTime() - writer.startNanos));
         }
-        goOn(number);
+        startNext(number);
     }
 
     @Override
     public void failed(int number, String reason) {
         writers[number].failures.merge(reason, 1L, Long::sum);
-        goOn(number);
+        startNext(number);
     }
 
-    private void goOn(int number) {
+    private void startNext(int number) {
         if (phase == Phase.ENDING) {
             busy.countDown();
         } else {

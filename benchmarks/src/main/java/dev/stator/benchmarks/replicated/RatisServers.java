@@ -53,7 +53,7 @@ final class RatisServers implements Contender {
     private final List<RaftClient> clients = new ArrayList<>();
     private final Message[] messages;
 
-    RatisServers(Path directory, int groups, Load load, Outcomes outcomes) throws IOException {
+    RatisServers(Path directory, int groups, WriteLoad load, Outcomes outcomes) throws IOException {
         this.outcomes = outcomes;
         this.messages = new Message[load.itemCount()];
         for (int i = 0; i < messages.length; i++) {

@@ -54,11 +54,11 @@ public final class StorageCommand {
         this.errors = errors;
     }
 
-    private static OptionSpec option(String name, String label, String says, String value) {
+    private static OptionSpec option(String name, String label, String description, String value) {
         return OptionSpec.builder(name)
                 .type(String.class)
                 .paramLabel(label)
-                .description(says + " Default: " + value + ".")
+                .description(description + " Default: " + value + ".")
                 .defaultValue(value)
                 .build();
     }
@@ -85,7 +85,7 @@ public final class StorageCommand {
         if (help != null) {
             return help;
         }
-        Comparison comparison;
+        StorageComparison comparison;
         int roundCount;
         try {
             comparison = comparison();
@@ -96,18 +96,18 @@ public final class StorageCommand {
         }
         silenceRatis();
         try {
-            var slices =
+            var results =
                     comparison.run(
                             roundCount,
-                            (kind, slice) ->
+                            (kind, result) ->
                                     errors.println(
                                             String.format(
                                                     Locale.ROOT,
                                                     "%-10s %8.0f writes/s",
                                                     kind,
-                                                    slice.writesPerSecond())));
-            out.print(Report.of(slices));
-            return allAcknowledged(slices) ? 0 : FAILED;
+                                                    result.writesPerSecond())));
+            out.print(StorageReport.of(results));
+            return allAcknowledged(results) ? 0 : FAILED;
         } catch (IOException e) {
             errors.println("bench-storage: " + e);
             return FAILED;
@@ -118,11 +118,11 @@ public final class StorageCommand {
     }
 
     /** By what is ours; what Ratis did not acknowledge is only reported. */
-    private static boolean allAcknowledged(Map<Kind, List<Slice>> slices) {
-        return slices.entrySet().stream()
-                .filter(entry -> entry.getKey().type() != Kind.Type.RATIS)
+    private static boolean allAcknowledged(Map<ContenderKind, List<RoundResult>> results) {
+        return results.entrySet().stream()
+                .filter(entry -> entry.getKey().type() != ContenderKind.Type.RATIS)
                 .flatMap(entry -> entry.getValue().stream())
-                .allMatch(slice -> slice.failures().isEmpty());
+                .allMatch(result -> result.failures().isEmpty());
     }
 
     /** It reports with a stack trace each request that was under way when a client is closed. */
@@ -132,22 +132,22 @@ public final class StorageCommand {
         }
     }
 
-    private Comparison comparison() {
-        List<Kind> kinds = new ArrayList<>();
+    private StorageComparison comparison() {
+        List<ContenderKind> kinds = new ArrayList<>();
         for (String name : contenders.<String>getValue().split(",", -1)) {
             kinds.add(kind(name));
         }
-        return new Comparison(
+        return new StorageComparison(
                 kinds,
-                new Load(positive(writers), positive(items)),
+                new WriteLoad(positive(writers), positive(items)),
                 Path.of(directory.<String>getValue()),
                 positive(warmUp) * MILLIS_PER_SECOND,
                 positive(seconds) * MILLIS_PER_SECOND);
     }
 
-    private static Kind kind(String name) {
+    private static ContenderKind kind(String name) {
         try {
-            return Kind.parse(name);
+            return ContenderKind.parse(name);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("no such contender: " + name, e);
         }

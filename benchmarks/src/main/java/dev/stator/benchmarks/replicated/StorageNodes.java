@@ -47,7 +47,7 @@ final class StorageNodes implements Contender, LocalTransport.RouterSide {
     private static final long RETRY_MILLIS = 5;
     private static final long READY_SECONDS_MAX = 60;
 
-    private final Load load;
+    private final WriteLoad load;
     private final Outcomes outcomes;
     private final LocalTransport transport = new LocalTransport();
     private final List<NodeFiles> files = new ArrayList<>();
@@ -67,7 +67,7 @@ final class StorageNodes implements Contender, LocalTransport.RouterSide {
     /** One call for each partition before the writers begin; numbered behind those of writers. */
     private final CountDownLatch ready;
 
-    StorageNodes(Path directory, int partitions, Load load, Outcomes outcomes)
+    StorageNodes(Path directory, int partitions, WriteLoad load, Outcomes outcomes)
             throws IOException, InterruptedException {
         this.load = load;
         this.outcomes = outcomes;

@@ -1,6 +1,6 @@
 package dev.stator.benchmarks.scale;
 
-import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.client.BlockingClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +21,13 @@ final class ItemClient {
     private final CompletableFuture<Result> result;
     private volatile boolean isStopped;
 
-    ItemClient(WaitingClient client, int tables) {
+    ItemClient(BlockingClient client, int tables) {
         result =
                 CompletableFuture.supplyAsync(
                         () -> run(client, tables), Thread.ofPlatform().daemon()::start);
     }
 
-    private Result run(WaitingClient client, int tables) {
+    private Result run(BlockingClient client, int tables) {
         SplittableRandom random = new SplittableRandom(1);
         List<String> errors = new ArrayList<>();
         long requests = 0;

@@ -15,7 +15,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.roles.archive.ArchiveAccess;
@@ -53,7 +53,7 @@ final class ScaleArchive implements AutoCloseable {
     private static final long MEMORY_BYTES = 64 << 20;
 
     /** A group that a node leads. */
-    record Led(GroupId group, TableId table, KeyRange range) {}
+    record LedGroup(GroupId group, TableId table, KeyRange range) {}
 
     /**
      * The latest manifest.
@@ -63,7 +63,7 @@ final class ScaleArchive implements AutoCloseable {
      * @param writtenBytes by its publication, which stores it twice
      * @param publishMillis from the start of the archivist's step until its last object was stored
      */
-    record Figures(
+    record ManifestStats(
             long number,
             long groups,
             long windows,
@@ -72,9 +72,9 @@ final class ScaleArchive implements AutoCloseable {
             long publishMillis,
             String error) {}
 
-    private record Written(long bytes, long lastMillis) {}
+    private record ManifestWrites(long bytes, long lastMillis) {}
 
-    private final Map<Long, Written> manifests = new ConcurrentHashMap<>();
+    private final Map<Long, ManifestWrites> manifests = new ConcurrentHashMap<>();
     private final ArchiveAccess access =
             new ArchiveAccess(
                     UUID.randomUUID(),
@@ -91,9 +91,9 @@ final class ScaleArchive implements AutoCloseable {
                     },
                     List.of("heap"),
                     _ -> List.of());
-    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private final List<NodeSpool> nodes = new CopyOnWriteArrayList<>();
     private final StepThread uploads;
-    private final LongAdder demandedMarks = new LongAdder();
+    private final LongAdder requestedWatermarks = new LongAdder();
     private volatile String failure = "";
 
     ScaleArchive() {
@@ -111,8 +111,8 @@ final class ScaleArchive implements AutoCloseable {
      *
      * @param led is called by the thread of the uploads
      */
-    Uploader add(NodeId id, Supplier<List<Led>> led) {
-        Node node = new Node(id, led);
+    Uploader add(NodeId id, Supplier<List<LedGroup>> led) {
+        NodeSpool node = new NodeSpool(id, led);
         nodes.add(node);
         return node.uploader;
     }
@@ -123,8 +123,8 @@ final class ScaleArchive implements AutoCloseable {
     }
 
     /** Returns the watermarks that stand-ins have given out of turn since the last call. */
-    long takeDemandedMarks() {
-        return demandedMarks.sumThenReset();
+    long takeRequestedWatermarks() {
+        return requestedWatermarks.sumThenReset();
     }
 
     /** Returns the number of the last manifest that an archivist has begun to store. */
@@ -132,11 +132,12 @@ final class ScaleArchive implements AutoCloseable {
         return manifests.keySet().stream().reduce(0L, Math::max);
     }
 
-    Figures figuresOf(ArchiveStatus status) {
-        Written written = manifests.getOrDefault(status.manifest().number(), new Written(0, 0));
-        return new Figures(
+    ManifestStats statsOf(ArchiveStatus status) {
+        ManifestWrites written =
+                manifests.getOrDefault(status.manifest().number(), new ManifestWrites(0, 0));
+        return new ManifestStats(
                 status.manifest().number(),
-                status.moments().reachedLsns().size(),
+                status.spans().compactedLsns().size(),
                 status.windows().size(),
                 status.windows().stream()
                         .mapToLong(window -> window.latestMicros() / 1_000)
@@ -149,7 +150,7 @@ final class ScaleArchive implements AutoCloseable {
 
     private long upload() throws IOException {
         long pauseMillis = STEP_MILLIS;
-        for (Node node : nodes) {
+        for (NodeSpool node : nodes) {
             for (Runnable event = node.events.poll(); event != null; event = node.events.poll()) {
                 event.run();
             }
@@ -163,17 +164,17 @@ final class ScaleArchive implements AutoCloseable {
         uploads.close();
     }
 
-    private final class Node implements SpoolHost, Uploader.Shard {
+    private final class NodeSpool implements SpoolHost, Uploader.Shard {
         private final NodeId id;
-        private final Supplier<List<Led>> led;
+        private final Supplier<List<LedGroup>> led;
         private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
         private final Spool spool;
         private final Uploader uploader;
 
-        private List<ArchiveOrders.Base> taken = List.of();
+        private List<ArchiveOrders.FullCopyOrder> taken = List.of();
         private long periodicNanos;
 
-        Node(NodeId id, Supplier<List<Led>> led) {
+        NodeSpool(NodeId id, Supplier<List<LedGroup>> led) {
             this.id = id;
             this.led = led;
             spool =
@@ -198,20 +199,22 @@ final class ScaleArchive implements AutoCloseable {
         }
 
         @Override
-        public void mark(Marks.Order order, Runnable then) {
-            boolean isInTurn =
+        public void collectWatermarks(Marks.Order order, Runnable then) {
+            boolean isPeriodic =
                     NANOSECONDS.toMillis(System.nanoTime() - periodicNanos)
                             >= UPLOAD_MILLIS - STEP_MILLIS;
             periodicNanos = order.tables().isEmpty() ? System.nanoTime() : periodicNanos;
-            for (Led each : led.get()) {
+            for (LedGroup each : led.get()) {
                 if (!order.tables().isEmpty() && !order.tables().contains(each.table())) {
                     continue;
                 }
-                demandedMarks.add(isInTurn && order.tables().isEmpty() ? 0 : 1);
-                Dating now =
-                        new Dating(MILLISECONDS.toMicros(wallClockMillis()), Dating.Doubt.NONE);
+                requestedWatermarks.add(isPeriodic && order.tables().isEmpty() ? 0 : 1);
+                TimeRecord now =
+                        new TimeRecord(
+                                MILLISECONDS.toMicros(wallClockMillis()),
+                                TimeRecord.UncertainInterval.NONE);
                 spool.give(
-                        new ArchiveRecord.Mark(
+                        new ArchiveRecord.Watermark(
                                 each.group(),
                                 each.table(),
                                 0,
@@ -224,21 +227,23 @@ final class ScaleArchive implements AutoCloseable {
         }
 
         @Override
-        public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
-            events.add(() -> takeBases(orders, listener));
+        public void orderFullCopies(
+                List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
+            events.add(() -> takeFullCopies(orders, listener));
         }
 
-        private void takeBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
-            Map<GroupId, ArchiveOrders.Base> left = new HashMap<>();
+        private void takeFullCopies(
+                List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
+            Map<GroupId, ArchiveOrders.FullCopyOrder> left = new HashMap<>();
             orders.stream()
                     .filter(order -> !taken.contains(order))
                     .forEach(order -> left.put(order.group(), order));
             taken = orders;
-            for (Led each : left.isEmpty() ? List.<Led>of() : led.get()) {
-                ArchiveOrders.Base order = left.remove(each.group());
+            for (LedGroup each : left.isEmpty() ? List.<LedGroup>of() : led.get()) {
+                ArchiveOrders.FullCopyOrder order = left.remove(each.group());
                 if (order != null) {
                     spool.give(
-                            new ArchiveRecord.BaseEnd(
+                            new ArchiveRecord.FullCopyEnd(
                                     each.group(),
                                     each.table(),
                                     0,
@@ -305,9 +310,9 @@ final class ScaleArchive implements AutoCloseable {
             if (number.find()) {
                 manifests.merge(
                         HexFormat.fromHexDigitsToLong(number.group(1)),
-                        new Written(bytes.length, System.currentTimeMillis()),
+                        new ManifestWrites(bytes.length, System.currentTimeMillis()),
                         (before, now) ->
-                                new Written(before.bytes() + now.bytes(), now.lastMillis()));
+                                new ManifestWrites(before.bytes() + now.bytes(), now.lastMillis()));
             }
             return objects.create(name, bytes);
         }

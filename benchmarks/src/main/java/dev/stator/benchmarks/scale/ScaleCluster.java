@@ -34,9 +34,9 @@ import dev.stator.server.security.audit.AuditLog;
 import dev.stator.server.startup.directory.NodeFiles;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.storageengine.store.SharedVectorCache;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
-import dev.stator.tools.client.WaitingClient;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A large cluster in one process. Three nodes are real: they have the system group on disk,
- * auto-admin, MemDS and the archivist. The others are {@link StandIns}. One real router serves
+ * auto-admin, MemDS and the archivist. The others are {@link StubNodes}. One real router serves
  * HTTP.
  */
 final class ScaleCluster implements AutoCloseable {
@@ -80,7 +80,7 @@ final class ScaleCluster implements AutoCloseable {
     final List<ClusterNode> members = new ArrayList<>();
     final ScaleArchive archive = new ScaleArchive();
     final ScaleNetwork network;
-    final StandIns standIns;
+    final StubNodes stubNodes;
 
     private final Map<NodeId, NodeRuntime> real = new LinkedHashMap<>();
     private final Map<NodeId, LongAdder> controlNanos = new ConcurrentHashMap<>();
@@ -116,8 +116,8 @@ final class ScaleCluster implements AutoCloseable {
         }
         network =
                 new ScaleNetwork(files.stream().map(NodeFiles::nodeId).collect(Collectors.toSet()));
-        standIns = new StandIns(network, archive, this::fail);
-        members.stream().skip(REAL_NODES).forEach(node -> standIns.start(node.node(), members));
+        stubNodes = new StubNodes(network, archive, this::fail);
+        members.stream().skip(REAL_NODES).forEach(node -> stubNodes.start(node.node(), members));
         routers =
                 new Routers(
                         members.getLast().node(),
@@ -223,8 +223,8 @@ final class ScaleCluster implements AutoCloseable {
         return http.ownUrl();
     }
 
-    WaitingClient newClient() {
-        return new WaitingClient(
+    BlockingClient newClient() {
+        return new BlockingClient(
                 clients,
                 new dev.stator.tools.client.Endpoint("scale", url()),
                 new Credentials("any", "any", ClientAccess.DEFAULT_REGION, "dynamodb"));
@@ -273,11 +273,11 @@ final class ScaleCluster implements AutoCloseable {
                 });
     }
 
-    Optional<ScaleArchive.Figures> manifest() {
+    Optional<ScaleArchive.ManifestStats> manifest() {
         return real.values().stream()
                 .flatMap(node -> node.archive().flatMap(NodeArchive::status).stream())
-                .map(archive::figuresOf)
-                .max(Comparator.comparingLong(ScaleArchive.Figures::number));
+                .map(archive::statsOf)
+                .max(Comparator.comparingLong(ScaleArchive.ManifestStats::number));
     }
 
     /** Ends a real node. It hands nothing over, since its messages are lost. */
@@ -312,18 +312,18 @@ final class ScaleCluster implements AutoCloseable {
     }
 
     /** Leaves each node alone, so that no memory is filled any more. */
-    void silence() {
+    void disconnectAll() {
         members.forEach(node -> network.disconnect(node.node()));
         archive.close();
     }
 
     @Override
     public void close() {
-        silence();
+        disconnectAll();
         clients.close();
         http.close();
         realNodes().forEach(this::kill);
         operator.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).syncUninterruptibly();
-        standIns.close();
+        stubNodes.close();
     }
 }

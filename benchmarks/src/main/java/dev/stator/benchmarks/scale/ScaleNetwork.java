@@ -3,7 +3,7 @@ package dev.stator.benchmarks.scale;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MessageCodec;
-import dev.stator.protocol.messages.MetadataMessage.UsageTold;
+import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.nodes.NodeUsage;
 import dev.stator.replication.NodeId;
 import dev.stator.server.endpoint.Routers;
@@ -69,8 +69,8 @@ final class ScaleNetwork implements Transport {
             return;
         }
         Envelope envelope =
-                sent.message() instanceof UsageTold told && realNodes.contains(from.node())
-                        ? new Envelope(from, to, new UsageTold(told.callId(), NEARLY_FULL))
+                sent.message() instanceof UsageReported usage && realNodes.contains(from.node())
+                        ? new Envelope(from, to, new UsageReported(usage.callId(), NEARLY_FULL))
                         : sent;
         int wireBytes = 0;
         if (!from.node().equals(to.node())) {

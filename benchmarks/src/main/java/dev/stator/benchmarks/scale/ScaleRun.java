@@ -92,9 +92,9 @@ final class ScaleRun {
                 POLL_MILLIS,
                 () -> {
                     List<NodeReport> nodes = cluster.nodes();
-                    return nodes.stream().anyMatch(node -> !node.away())
+                    return nodes.stream().anyMatch(node -> !node.isDown())
                             && nodes.stream()
-                                    .allMatch(node -> node.away() || node.usage().isPresent());
+                                    .allMatch(node -> node.isDown() || node.usage().isPresent());
                 });
     }
 
@@ -124,17 +124,17 @@ final class ScaleRun {
     void backup() throws IOException, InterruptedException {
         long before = cluster.manifest().orElseThrow().number();
         long calledMillis = System.currentTimeMillis();
-        var _ = cluster.archive.takeDemandedMarks();
+        var _ = cluster.archive.takeRequestedWatermarks();
         String table = "{\"TableName\":\"" + ScaleTables.name(0) + "\"";
         admin.client().ask("CreateBackup", table + ",\"BackupName\":\"scale\"}");
-        Map<Long, ScaleArchive.Figures> manifests = new TreeMap<>();
+        Map<Long, ScaleArchive.ManifestStats> manifests = new TreeMap<>();
         double available = 0;
         for (long slowestMillis = 0; available == 0 || slowestMillis < calledMillis; ) {
             require(
                     seconds() < BACKUP_SECONDS_MAX,
                     "the backup or a recovery window does not advance");
             Thread.sleep(POLL_MILLIS);
-            ScaleArchive.Figures latest = cluster.manifest().orElseThrow();
+            ScaleArchive.ManifestStats latest = cluster.manifest().orElseThrow();
             require(latest.error().isEmpty(), "the archive has failed: " + latest.error());
             manifests.put(latest.number(), latest);
             slowestMillis = latest.slowestMillis();
@@ -155,7 +155,7 @@ final class ScaleRun {
                 "CreateBackup",
                 "available after %.0f s and %,d watermarks out of turn; all tables reach its time after %.0f s; a manifest writes %,.0f KB in %,.0f ms, at most %,d KB and %,d ms",
                 available,
-                cluster.archive.takeDemandedMarks(),
+                cluster.archive.takeRequestedWatermarks(),
                 seconds(),
                 bytes.getAverage() / 1_000,
                 millis.getAverage(),
@@ -254,12 +254,12 @@ final class ScaleRun {
      */
     void loseNode(boolean waits) throws IOException, InterruptedException {
         ClusterNode lost = cluster.members.get(ScaleCluster.REAL_NODES);
-        List<GroupId> groups = cluster.standIns.kill(lost.node());
+        List<GroupId> groups = cluster.stubNodes.kill(lost.node());
         if (waits) {
             cluster.await(
                     "log replicas",
                     POLL_MILLIS,
-                    () -> cluster.standIns.lacking(groups, Member::votes) == 0);
+                    () -> cluster.stubNodes.countUnderReplicated(groups, Member::votes) == 0);
             row(
                     "a node is lost",
                     "log replicas stand in for its %,d replicas after %.0f s",
@@ -269,7 +269,7 @@ final class ScaleRun {
         admin.ask(new NodeCall.ReplaceNode(lost.name()));
         LongSupplier left =
                 () ->
-                        cluster.standIns.lacking(
+                        cluster.stubNodes.countUnderReplicated(
                                 groups, member -> member.role() == Member.Role.STORAGE);
         cluster.await(
                 "storage replicas",
@@ -281,14 +281,14 @@ final class ScaleRun {
                                         .anyMatch(node ->
                                                 node.node().node().equals(lost.node())
                                                         && node.replicas() == 0));
-        long made = groups.size() - left.getAsLong();
-        require(made > 0 || groups.isEmpty(), "no replica of the lost node was copied");
+        long copied = groups.size() - left.getAsLong();
+        require(copied > 0 || groups.isEmpty(), "no replica of the lost node was copied");
         row(
                 "it is replaced",
                 "%s %,d copies of %d ms each take %.0f s",
-                made < groups.size() ? "the first" : "all",
-                made,
-                StandIns.CHANGE_MILLIS,
+                copied < groups.size() ? "the first" : "all",
+                copied,
+                StubNodes.CHANGE_MILLIS,
                 seconds());
     }
 
@@ -321,7 +321,7 @@ final class ScaleRun {
     /** Ends the leading node, and measures what that frees. */
     void heap() throws IOException, InterruptedException {
         NodeId leader = cluster.leader();
-        cluster.silence();
+        cluster.disconnectAll();
         long all = liveBytes();
         cluster.kill(leader);
         cluster.awaitThreadsOf(leader);

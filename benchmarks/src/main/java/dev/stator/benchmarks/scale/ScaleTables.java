@@ -129,10 +129,10 @@ final class ScaleTables {
                             .orElseThrow(() -> new IOException("no auto-admin answers"))
                             .group();
             began = System.nanoTime();
-            CompletableFuture<GroupId> made = cluster.standIns.outgrow(new GroupId(parent));
-            cluster.await("a split", POLL_MILLIS, made::isDone);
-            long madeAt = System.nanoTime();
-            long child = made.join().value();
+            CompletableFuture<GroupId> split = cluster.stubNodes.triggerSplit(new GroupId(parent));
+            cluster.await("a split", POLL_MILLIS, split::isDone);
+            long splitAt = System.nanoTime();
+            long child = split.join().value();
             cluster.await(
                     "a split's record",
                     POLL_MILLIS,
@@ -141,7 +141,7 @@ final class ScaleTables {
                                     .filter(next -> next.group() == child)
                                     .isPresent());
             nanos[1][round] = System.nanoTime() - began;
-            nanos[2][round] = System.nanoTime() - madeAt;
+            nanos[2][round] = System.nanoTime() - splitAt;
             splits++;
         }
         return new Times(medianMillis(nanos[0]), medianMillis(nanos[1]), medianMillis(nanos[2]));

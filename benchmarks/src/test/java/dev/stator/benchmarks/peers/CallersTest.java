@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.tools.load.Operation;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.Workload;
 import java.time.Duration;
 import java.util.Queue;
@@ -28,7 +28,7 @@ class CallersTest {
                             if (error == null) {
                                 answered.add(request);
                             }
-                            outcome.tell(error);
+                            outcome.complete(error);
                         }),
                 4);
     }
@@ -52,7 +52,7 @@ class CallersTest {
 
     @Test
     void everyAnswerIsCountedAsRightOrByItsError() throws Exception {
-        Tally tally =
+        RequestStats tally =
                 callers(number -> number == 0 ? "ItemMissing" : null)
                         .run(Workload.A, 50, Duration.ofMillis(300).toNanos());
         assertThat(tally.errors()).containsOnlyKeys("ItemMissing");

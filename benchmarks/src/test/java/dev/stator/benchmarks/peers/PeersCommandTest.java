@@ -46,7 +46,7 @@ class PeersCommandTest {
     void statorIsComparedWithTheOthersAndTheSmallTableComesFirst() {
         PeersOptions options = new PeersOptions();
         new CommandLine(options.spec()).parseArgs("--systems=mongodb,stator", "--keys=500,20");
-        assertThat(options.plan().kinds()).containsExactly(Kind.STATOR, Kind.MONGODB);
+        assertThat(options.plan().kinds()).containsExactly(SystemKind.STATOR, SystemKind.MONGODB);
         assertThat(options.plan().keys()).containsExactly(20L, 500L);
     }
 }

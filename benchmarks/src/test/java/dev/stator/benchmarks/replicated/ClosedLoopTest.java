@@ -13,7 +13,7 @@ class ClosedLoopTest {
     private static final int ITEMS = 10;
     private static final int MILLIS = 50;
 
-    private final ClosedLoop loop = new ClosedLoop(new Load(WRITERS, ITEMS));
+    private final ClosedLoop loop = new ClosedLoop(new WriteLoad(WRITERS, ITEMS));
     private final AtomicInteger underWay = new AtomicInteger();
     private final AtomicInteger underWayMax = new AtomicInteger();
 
@@ -49,7 +49,7 @@ class ClosedLoopTest {
     @Test
     void everyWriterHasOneWriteUnderWay() throws InterruptedException {
         try (Obedient contender = new Obedient(WRITERS)) {
-            Slice slice = loop.run(contender, 0, MILLIS);
+            RoundResult slice = loop.run(contender, 0, MILLIS);
             assertThat(slice.failures()).isEmpty();
             assertThat(slice.nanos().getTotalCount()).isGreaterThan(WRITERS);
             assertThat(slice.elapsedNanos()).isGreaterThanOrEqualTo(MILLIS * 1_000_000L);
@@ -77,7 +77,7 @@ class ClosedLoopTest {
                     @Override
                     public void close() {}
                 };
-        Slice slice = loop.run(silent, 0, 1, 1);
+        RoundResult slice = loop.run(silent, 0, 1, 1);
         assertThat(slice.failures()).containsEntry("not answered", (long) WRITERS);
     }
 }

@@ -53,7 +53,7 @@ public final class AvailabilityReporter implements ExecutionInterceptor {
 
     private final String application;
     private final long periodNanos;
-    private final Tally tally = new Tally();
+    private final CallCounters counters = new CallCounters();
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
 
     /** One call of the application, with all its retries. */
@@ -137,8 +137,8 @@ public final class AvailabilityReporter implements ExecutionInterceptor {
                 || !dueNanos.compareAndSet(due, execution.startNanos + periodNanos)) {
             return context.httpRequest();
         }
-        long[] counts = tally.take();
-        String entries = Tally.entries(counts);
+        long[] counts = counters.take();
+        String entries = CallCounters.entries(counts);
         if (entries.isEmpty()) {
             return context.httpRequest();
         }
@@ -150,7 +150,7 @@ public final class AvailabilityReporter implements ExecutionInterceptor {
     public void afterExecution(Context.AfterExecution context, ExecutionAttributes attributes) {
         Execution execution = end(attributes);
         if (execution != null) {
-            tally.count(execution.writes, false, System.nanoTime() - execution.startNanos);
+            counters.count(execution.writes, false, System.nanoTime() - execution.startNanos);
         }
     }
 
@@ -163,7 +163,7 @@ public final class AvailabilityReporter implements ExecutionInterceptor {
         }
         long[] carried = execution.carried;
         if (carried != null) {
-            tally.putBack(carried);
+            counters.restore(carried);
             dueNanos.set(System.nanoTime());
         }
         Throwable cause = context.exception();
@@ -174,7 +174,7 @@ public final class AvailabilityReporter implements ExecutionInterceptor {
             boolean isAnswer =
                     cause instanceof SdkServiceException refusal
                             && refusal.statusCode() < SERVER_ERROR;
-            tally.count(execution.writes, !isAnswer, System.nanoTime() - execution.startNanos);
+            counters.count(execution.writes, !isAnswer, System.nanoTime() - execution.startNanos);
         }
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class HostProcess {
     private static final HostProcess SHARED = new HostProcess();
     private static final String STARTED = "started ";
-    private static final long LAST_WORDS_SECONDS_MAX = 5;
+    private static final long EXIT_WAIT_SECONDS_MAX = 5;
 
     private @Nullable Process process;
     private @Nullable BufferedReader answers;
@@ -87,16 +87,16 @@ final class HostProcess {
                 return answer;
             }
         } catch (IOException ended) {
-            throw new StatorException("Stator ended: " + lastWords(), ended);
+            throw new StatorException("Stator ended: " + exitReport(), ended);
         }
-        throw new StatorException("Stator ended: " + lastWords());
+        throw new StatorException("Stator ended: " + exitReport());
     }
 
-    private String lastWords() {
+    private String exitReport() {
         try {
-            if (process != null && process.waitFor(LAST_WORDS_SECONDS_MAX, TimeUnit.SECONDS)) {
-                String said = log == null ? "" : Files.readString(log).strip();
-                return "exit code " + process.exitValue() + (said.isEmpty() ? "" : ": " + said);
+            if (process != null && process.waitFor(EXIT_WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+                String output = log == null ? "" : Files.readString(log).strip();
+                return "exit code " + process.exitValue() + (output.isEmpty() ? "" : ": " + output);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.CredentialsFile;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -261,12 +261,12 @@ class AccountsTest {
     private String administer(String id, String secret, String operation, String body)
             throws IOException, InterruptedException {
         try (ClientLoop loop = new ClientLoop();
-                WaitingClient client =
-                        new WaitingClient(
+                BlockingClient client =
+                        new BlockingClient(
                                 loop,
                                 new Endpoint("stator", stator.endpoint()),
                                 new Credentials(id, secret, "us-east-1", "dynamodb"))) {
-            WaitingClient.Response response =
+            BlockingClient.Response response =
                     client.call("StatorAdmin_20261221." + operation, body.getBytes(UTF_8));
             return response.errorType() + " " + new String(response.body(), UTF_8);
         }

@@ -14,10 +14,10 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.CredentialsFile;
 import dev.stator.tools.cli.ToolsCommand;
 import dev.stator.tools.client.AccessKey;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -253,8 +253,8 @@ class CanaryTest {
     /** Passes calls on to the server, and changes its answers. */
     private static final class Liar implements AutoCloseable {
         private final ClientLoop loop = new ClientLoop();
-        private final WaitingClient server =
-                new WaitingClient(
+        private final BlockingClient server =
+                new BlockingClient(
                         loop,
                         new Endpoint(url, stator.endpoint()),
                         new Credentials(AccessKey.ANY, "", "us-east-1", "dynamodb"));
@@ -273,7 +273,7 @@ class CanaryTest {
                 throws IOException {
             String target = String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target"));
             try (exchange) {
-                WaitingClient.Response truth =
+                BlockingClient.Response truth =
                         server.call(target, exchange.getRequestBody().readAllBytes());
                 String operation = target.substring(target.indexOf('.') + 1);
                 byte[] body =

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Settings;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,8 +40,8 @@ class MappingClientsTest {
 
     private static void throttleToOneUnit(Stator stator) throws Exception {
         try (ClientLoop loop = new ClientLoop();
-                WaitingClient client =
-                        new WaitingClient(
+                BlockingClient client =
+                        new BlockingClient(
                                 loop,
                                 new Endpoint("stator", stator.endpoint()),
                                 new Credentials("olga", "secret", "us-east-1", "dynamodb"))) {

@@ -2,11 +2,11 @@ package dev.stator.conformance.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.tools.gameday.Check;
 import dev.stator.tools.gameday.GameDay;
 import dev.stator.tools.gameday.GameDayPlan;
 import dev.stator.tools.gameday.GameDayResult;
 import dev.stator.tools.gameday.HtmlReport;
+import dev.stator.tools.gameday.ObjectiveCheck;
 import dev.stator.tools.gameday.Scenario;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of {@code stator gameday}. The machine may be busy, so no time is judged. */
-class GameDayTest implements GameDay.Audience {
+class GameDayTest implements GameDay.Listener {
     private final List<String> lines = new ArrayList<>();
     private String report = "";
 
     @Override
-    public void tell(String line) {
+    public void log(String line) {
         lines.add(line);
     }
 
@@ -40,13 +40,13 @@ class GameDayTest implements GameDay.Audience {
                         List.of(Scenario.REGION_LOST),
                         1);
 
-        List<Check> checks = GameDay.run(plan, this).results().getFirst().checks();
+        List<ObjectiveCheck> checks = GameDay.run(plan, this).results().getFirst().checks();
 
-        assertThat(checks).as("%s", lines).map(Check::measured).doesNotContain("never");
+        assertThat(checks).as("%s", lines).map(ObjectiveCheck::measured).doesNotContain("never");
         assertThat(checks)
                 .as("%s", lines)
-                .filteredOn(Check::isMet)
-                .map(Check::subject)
+                .filteredOn(ObjectiveCheck::isMet)
+                .map(ObjectiveCheck::subject)
                 .contains("lost writes", "the regions converge", "the fault took effect");
         assertThat(report)
                 .containsPattern("arrived after the return: [1-9][0-9]* \\(item-")
@@ -63,13 +63,13 @@ class GameDayTest implements GameDay.Audience {
                         List.of(Scenario.ZONE_LOST),
                         1);
 
-        List<Check> checks = GameDay.run(plan, this).results().getFirst().checks();
+        List<ObjectiveCheck> checks = GameDay.run(plan, this).results().getFirst().checks();
 
-        assertThat(checks).as("%s", lines).map(Check::measured).doesNotContain("never");
+        assertThat(checks).as("%s", lines).map(ObjectiveCheck::measured).doesNotContain("never");
         assertThat(checks)
                 .as("%s", lines)
-                .filteredOn(Check::isMet)
-                .map(Check::subject)
+                .filteredOn(ObjectiveCheck::isMet)
+                .map(ObjectiveCheck::subject)
                 .contains("lost writes", "the fault took effect");
         assertThat(report)
                 .contains(

@@ -3,10 +3,10 @@ package dev.stator.conformance.crash;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -36,7 +36,7 @@ record NumberedItems(ThreeProcesses cluster, int count, long seed) {
     private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(5);
 
     private interface Work {
-        void run(WaitingClient client, int index) throws InterruptedException;
+        void run(BlockingClient client, int index) throws InterruptedException;
     }
 
     private String value(int number) {
@@ -65,7 +65,8 @@ record NumberedItems(ThreeProcesses cluster, int count, long seed) {
         });
     }
 
-    private static void writeBatch(WaitingClient client, String items) throws InterruptedException {
+    private static void writeBatch(BlockingClient client, String items)
+            throws InterruptedException {
         long beganNanos = System.nanoTime();
         for (String left = items; ; pause(beganNanos, "items stay unprocessed")) {
             JsonNode unprocessed =
@@ -114,12 +115,12 @@ record NumberedItems(ThreeProcesses cluster, int count, long seed) {
         }
     }
 
-    private static JsonNode call(WaitingClient client, String operation, String request)
+    private static JsonNode call(BlockingClient client, String operation, String request)
             throws InterruptedException {
         long beganNanos = System.nanoTime();
         while (true) {
             try {
-                WaitingClient.Response response = client.call(operation, request.getBytes(UTF_8));
+                BlockingClient.Response response = client.call(operation, request.getBytes(UTF_8));
                 if (response.isSuccess()) {
                     return JsonMapper.shared().readTree(response.body());
                 }
@@ -149,8 +150,8 @@ record NumberedItems(ThreeProcesses cluster, int count, long seed) {
                 String node = ThreeProcesses.NAMES.get(i % ThreeProcesses.NAMES.size());
                 var _ =
                         ended.submit(() -> {
-                            try (WaitingClient client =
-                                    new WaitingClient(
+                            try (BlockingClient client =
+                                    new BlockingClient(
                                             loop,
                                             new Endpoint(node, cluster.endpoint(node)),
                                             new Credentials(

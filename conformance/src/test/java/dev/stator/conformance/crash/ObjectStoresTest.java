@@ -12,7 +12,7 @@ import dev.stator.archive.objects.MemoryObjectStore;
 import dev.stator.archive.objects.MissingObjectException;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.archive.objects.ObjectStore.Listed;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -84,15 +84,15 @@ class ObjectStoresTest {
     void aBucketOfExportsHasAnyKeyAndTellsItsRefusals(Kind kind) throws IOException {
         Bucket bucket = server(kind).bucket(S3Process.BUCKET, true);
         String key = "a b+c%2F?#水/x";
-        bucket.write(key, TEXT, TransferSpec.Sse.NONE);
+        bucket.write(key, TEXT, ImportExportSpec.Sse.NONE);
         Bucket.Listed listed = bucket.find(key).orElseThrow();
 
         assertThat(bucket.list("a b+", "")).containsExactly(listed);
         assertThat(bucket.list("a b+", key)).isEmpty();
         assertThat(bucket.read(listed, 7, 3)).asString(UTF_8).isEqualTo("789");
-        bucket.write(key, new byte[TEXT.length], TransferSpec.Sse.NONE);
+        bucket.write(key, new byte[TEXT.length], ImportExportSpec.Sse.NONE);
         assertThatThrownBy(() -> bucket.read(listed, 7, 3)).hasMessageContaining("was replaced");
-        assertThatThrownBy(() -> bucket.write("../other/x", TEXT, TransferSpec.Sse.NONE))
+        assertThatThrownBy(() -> bucket.write("../other/x", TEXT, ImportExportSpec.Sse.NONE))
                 .hasMessageStartingWith("S3AccessDenied");
         assertThatThrownBy(() -> server(kind).bucket("none", true).list("", ""))
                 .hasMessageStartingWith("S3NoSuchBucket");

@@ -51,7 +51,7 @@ class PowerOffTest {
     }
 
     private void assertNothingIsWrong(PowerOffResult result) {
-        assertThat(result.finding()).as("seed %d: %s", SEED, events).isEmpty();
+        assertThat(result.violation()).as("seed %d: %s", SEED, events).isEmpty();
         assertThat(result.cuts()).isEqualTo(CUTS);
         assertThat(result.calls()).isGreaterThan(100);
         Coverage coverage = result.coverage();
@@ -64,7 +64,7 @@ class PowerOffTest {
     @Test
     void aSyncThatIsLeftOutIsFound(@TempDir Path directory) throws Exception {
         PowerOffResult result = run(directory, SEED_OF_ALL, 1, false, 0);
-        assertThat(result.finding()).as("%s", events).isNotEmpty();
-        assertThat(result.cuts()).as("%s", result.finding()).isOne();
+        assertThat(result.violation()).as("%s", events).isNotEmpty();
+        assertThat(result.cuts()).as("%s", result.violation()).isOne();
     }
 }

@@ -5,7 +5,7 @@ import static dev.stator.conformance.reference.Page.link;
 import static dev.stator.conformance.reference.Page.markdown;
 
 import dev.stator.interchange.command.CommandHelp;
-import dev.stator.interchange.command.CommandHelp.Row;
+import dev.stator.interchange.command.CommandHelp.HelpRow;
 import dev.stator.interchange.command.CommandList;
 import dev.stator.server.cli.StatorCommand;
 import dev.stator.tools.cli.ToolsCommand;
@@ -21,7 +21,7 @@ public final class CommandPages {
 
     private final CommandHelp top = new CommandHelp(StatorCommand.declarations());
     private final CommandSpec tools = ToolsCommand.declarations();
-    private final List<Row> connection =
+    private final List<HelpRow> connection =
             new CommandHelp(
                             Objects.requireNonNull(tools.subcommands().get("tail"))
                                     .getCommandSpec())
@@ -137,7 +137,7 @@ public final class CommandPages {
         return page.text();
     }
 
-    private static List<List<String>> cells(Stream<Row> rows) {
+    private static List<List<String>> cells(Stream<HelpRow> rows) {
         return rows.map(row -> List.of(coded(row.term()), markdown(row.text()))).toList();
     }
 }

@@ -4,31 +4,31 @@ package dev.stator.interchange;
 public final class BadRecordException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final transient Place place;
-    private final transient Remark reason;
+    private final transient FilePosition position;
+    private final transient Diagnostic reason;
     private final boolean isMalformed;
 
-    public BadRecordException(Place place, String reason) {
-        this(place, Remark.of(reason));
+    public BadRecordException(FilePosition position, String reason) {
+        this(position, Diagnostic.of(reason));
     }
 
-    public BadRecordException(Place place, Remark reason) {
-        this(place, reason, false);
+    public BadRecordException(FilePosition position, Diagnostic reason) {
+        this(position, reason, false);
     }
 
-    private BadRecordException(Place place, Remark reason, boolean isMalformed) {
+    private BadRecordException(FilePosition position, Diagnostic reason, boolean isMalformed) {
         super(reason.withFlags(), null, false, false);
         this.reason = reason;
-        this.place = place;
+        this.position = position;
         this.isMalformed = isMalformed;
     }
 
     /** Returns the exception for a record that breaks the syntax of JSON or Ion. */
-    public static BadRecordException malformed(Place place, Remark reason) {
-        return new BadRecordException(place, reason, true);
+    public static BadRecordException malformed(FilePosition position, Diagnostic reason) {
+        return new BadRecordException(position, reason, true);
     }
 
-    public Remark reason() {
+    public Diagnostic reason() {
         return reason;
     }
 
@@ -37,7 +37,7 @@ public final class BadRecordException extends Exception {
     }
 
     /** The very spot, where that is known; else where the record begins. */
-    public Place place() {
-        return place;
+    public FilePosition position() {
+        return position;
     }
 }

@@ -19,7 +19,7 @@ public sealed interface Change {
     default void check(KeySchema key) {
         switch (this) {
             case Put(Item item, var _) -> {
-                OtherDocuments.check(item, key.partitionKey().name());
+                NonItemDocuments.check(item, key.partitionKey().name());
                 key.validateItem(item);
                 ValueRules.checkSize(item);
                 if (!ValueRules.fitNesting(item)) {

@@ -3,7 +3,7 @@ package dev.stator.interchange;
 /** One record of a file, not understood yet: that is work for any thread. */
 public interface ItemRecord {
     /** Where it begins. */
-    Place place();
+    FilePosition position();
 
     /** What it asks for. */
     Change change() throws BadRecordException;

@@ -7,12 +7,12 @@ import java.io.InputStream;
  *
  * @param content its text; readable until the reader is asked for the next record
  */
-public record OversizeRecord(Place place, InputStream content) implements ItemRecord {
+public record OversizeRecord(FilePosition position, InputStream content) implements ItemRecord {
     public static final String REASON = "the row is longer than 16 MB";
 
     @Override
     public Change change() throws BadRecordException {
-        throw new BadRecordException(place, REASON);
+        throw new BadRecordException(position, REASON);
     }
 
     @Override

@@ -50,7 +50,7 @@ public record Proxy(String host, int port, String userInfo) {
                                 new IllegalArgumentException(
                                         name.toUpperCase(Locale.ROOT)
                                                 + " is not of the form http://[NAME:PASSWORD@]HOST[:PORT]"
-                                                + TypedText.hostAdvice(url))));
+                                                + UserInput.hostAdvice(url))));
     }
 
     /** Returns variables in which the proxy for http also serves https, unless that has its own. */

@@ -10,7 +10,7 @@ public interface RecordReader extends Closeable {
     @Nullable ItemRecord next() throws IOException;
 
     /** A line that must stand before records for them to be read again; may be empty. */
-    default byte[] heading() {
+    default byte[] header() {
         return new byte[0];
     }
 }

@@ -7,19 +7,19 @@ public final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final String file;
-    private final transient Remark reason;
+    private final transient Diagnostic reason;
 
     public UnreadableFileException(String file, String reason) {
-        this(file, Remark.of(reason));
+        this(file, Diagnostic.of(reason));
     }
 
-    public UnreadableFileException(String file, Remark reason) {
+    public UnreadableFileException(String file, Diagnostic reason) {
         super(file + ": " + reason.withFlags());
         this.file = file;
         this.reason = reason;
     }
 
-    public Remark reason() {
+    public Diagnostic reason() {
         return reason;
     }
 

@@ -11,13 +11,13 @@ public final class Item {
     public static final Item EMPTY = new Item(new LinkedHashMap<>());
 
     /** An item in another form, of which its attributes are made once somebody asks for them. */
-    public interface Form {
+    public interface LazyForm {
         AttributesBuilder attributes();
 
         boolean isEmpty();
     }
 
-    private final @Nullable Form form;
+    private final @Nullable LazyForm form;
 
     /**
      * Null until somebody asks. What is behind the reference is final, so that whoever finds one
@@ -33,7 +33,7 @@ public final class Item {
         this.attributes = AttributesBuilder.frozen(attributes);
     }
 
-    public Item(Form form) {
+    public Item(LazyForm form) {
         this.form = form;
     }
 
@@ -42,16 +42,16 @@ public final class Item {
     }
 
     public SequencedMap<String, AttributeValue> attributes() {
-        SequencedMap<String, AttributeValue> made = attributes;
-        if (made == null) {
-            made = AttributesBuilder.frozen(Objects.requireNonNull(form).attributes().release());
-            attributes = made;
+        SequencedMap<String, AttributeValue> decoded = attributes;
+        if (decoded == null) {
+            decoded = AttributesBuilder.frozen(Objects.requireNonNull(form).attributes().release());
+            attributes = decoded;
         }
-        return made;
+        return decoded;
     }
 
     /** What it was made from, where that is not its attributes. */
-    public @Nullable Form form() {
+    public @Nullable LazyForm form() {
         return form;
     }
 

@@ -33,7 +33,7 @@ final class Acceptor {
     private long pacedLsn;
 
     /** Up to where the log may be cut, as the leader of the promised ballot has said. */
-    private long trimLsn;
+    private long truncateLsn;
 
     /**
      * The ballot of the leader that this replica follows, or leads in; NONE where it knows no
@@ -41,14 +41,14 @@ final class Acceptor {
      */
     private Ballot leaderBallot = Ballot.NONE;
 
-    /** The run of its owner that leads in {@link #leaderBallot} or {@link #countedIn}. */
+    /** The run of its owner that leads in {@link #leaderBallot} or {@link #leaseBallot}. */
     private long leaderIncarnation;
 
     /**
      * The ballot for which this replica counts the group into its grant to the ballot's owner, or
      * NONE.
      */
-    private Ballot countedIn = Ballot.NONE;
+    private Ballot leaseBallot = Ballot.NONE;
 
     /**
      * There are no items until a snapshot is installed. Until then this is a log replica, whatever
@@ -68,7 +68,7 @@ final class Acceptor {
     private long readmittedFromLsn;
 
     /** It had no log to lose, or none that it needs: nobody has to take it back. */
-    private boolean joins;
+    private boolean isJoining;
 
     private long recordsIssued;
     private long recordsPersisted;
@@ -90,7 +90,7 @@ final class Acceptor {
         // Where the log was cut others may have come since. Whoever they are, they are no newer
         // than
         // its base, and so is every word of a removal that this replica need not heed.
-        log.beginWith(
+        log.setBaseConfiguration(
                 new Configuration(log.baseLsn(), log.baseBallot(), origin.members(), List.of()));
         this.committedLsn = log.baseLsn();
         this.deliveredLsn = log.baseLsn();
@@ -111,12 +111,12 @@ final class Acceptor {
         boolean hasRisen = promiseAtLeast(appliedBallot);
         if (appliedLsn > log.lastLsn() || !log.ballotAt(appliedLsn).equals(appliedBallot)) {
             log.restartAt(appliedLsn, appliedBallot);
-            log.beginWith(configuration); // The record names them.
+            log.setBaseConfiguration(configuration); // The record names them.
             persist(new GroupRecord.Checkpoint(promised, appliedLsn, appliedBallot, List.of()));
         } else if (hasRisen) {
             persist(new GroupRecord.Promised(promised));
         }
-        log.beginWith(configuration);
+        log.setBaseConfiguration(configuration);
         committedLsn = appliedLsn;
         deliveredLsn = appliedLsn;
         flushedLsn = appliedLsn;
@@ -126,7 +126,7 @@ final class Acceptor {
     void installed(long lsn, Ballot ballot, Configuration configuration) {
         storeLost = false;
         flushedLsn = lsn;
-        goOnAbove(lsn, ballot, configuration);
+        continueAbove(lsn, ballot, configuration);
         deliver();
     }
 
@@ -137,14 +137,14 @@ final class Acceptor {
     void startLog(GroupMessage.LogStart start) {
         storeLost = true;
         flushedLsn = 0;
-        goOnAbove(start.lsn(), start.lsnBallot(), start.configuration());
+        continueAbove(start.lsn(), start.lsnBallot(), start.configuration());
     }
 
     /** What is held above a committed entry, and belongs to it, stays: others rely on that. */
-    private void goOnAbove(long lsn, Ballot ballot, Configuration configuration) {
+    private void continueAbove(long lsn, Ballot ballot, Configuration configuration) {
         promiseAtLeast(ballot);
         if (lsn <= log.lastLsn() && lsn >= log.baseLsn() && log.ballotAt(lsn).equals(ballot)) {
-            log.trimTo(lsn);
+            log.truncateTo(lsn);
         } else {
             Invariants.check(
                     logLost || lsn >= committedLsn,
@@ -153,29 +153,30 @@ final class Acceptor {
                     committedLsn);
             log.restartAt(lsn, ballot);
         }
-        log.beginWith(configuration);
+        log.setBaseConfiguration(configuration);
         logLost = false;
-        joins = false;
+        isJoining = false;
         checkpoint();
         committedLsn = Math.max(committedLsn, lsn);
         deliveredLsn = lsn;
     }
 
     /** Whether a snapshot up to an LSN, or a log from there, makes this replica whole. */
-    boolean isMadeWholeBy(long lsn) {
+    boolean isRebuiltBy(long lsn) {
         return logLost
                 ? isReadmitted() && lsn >= readmittedFromLsn
                 : lsn >= log.baseLsn(); // Which may have been cut past that meanwhile.
     }
 
     private boolean isReadmitted() {
-        return joins || (!readmittedBy.equals(Ballot.NONE) && readmittedBy.equals(leaderBallot));
+        return isJoining
+                || (!readmittedBy.equals(Ballot.NONE) && readmittedBy.equals(leaderBallot));
     }
 
     void join(Ballot promisedBefore, long lsn) {
         logLost = true;
         storeLost = true;
-        joins = true;
+        isJoining = true;
         promised = promisedBefore;
         readmittedFromLsn = lsn;
     }
@@ -192,12 +193,12 @@ final class Acceptor {
 
     void onReadmission(GroupMessage.Readmission answer) {
         if (logLost
-                && !joins
+                && !isJoining
                 && answer.ballot().equals(leaderBallot)
                 && answer.incarnation() == leases.incarnation()) {
             readmittedBy = answer.ballot();
             readmittedFromLsn = answer.lsn();
-            tellStoreLost();
+            reportStoreLost();
         }
     }
 
@@ -209,19 +210,19 @@ final class Acceptor {
     }
 
     /** Tells the leader that is followed, if any, that only a snapshot helps. */
-    void tellStoreLost() {
+    void reportStoreLost() {
         if (!leaderBallot.equals(Ballot.NONE) && leaderBallot.equals(promised)) {
-            port.send(leaderBallot.owner(), loss());
+            port.send(leaderBallot.owner(), lossReport());
         }
     }
 
-    private GroupMessage loss() {
+    private GroupMessage lossReport() {
         if (!logLost) {
-            return new GroupMessage.Unfilled(leaderBallot);
+            return new GroupMessage.StoreEmpty(leaderBallot);
         }
         return isReadmitted()
                 ? new GroupMessage.Behind(
-                        leaderBallot, GroupMessage.Behind.NOWHERE, readmittedFromLsn)
+                        leaderBallot, GroupMessage.Behind.NO_LOG, readmittedFromLsn)
                 : new GroupMessage.LogLost(leaderBallot, leases.incarnation());
     }
 
@@ -238,10 +239,10 @@ final class Acceptor {
      * this one: that counts only where it had a vote to give, or knows of one before it.
      */
     void removedAt(long lsn) {
-        if (logLost && !joins) {
+        if (logLost && !isJoining) {
             port.removed(Ballot.NONE, 0);
         } else {
-            port.removed(promised, joins ? Math.max(lsn, readmittedFromLsn) : lsn);
+            port.removed(promised, isJoining ? Math.max(lsn, readmittedFromLsn) : lsn);
         }
     }
 
@@ -277,22 +278,22 @@ final class Acceptor {
         return leaderBallot;
     }
 
-    boolean hearsLeader(long nowNanos) {
+    boolean reachesLeader(long nowNanos) {
         return !leaderBallot.equals(Ballot.NONE)
-                && leases.hears(leaderBallot.owner(), leaderIncarnation, nowNanos);
+                && leases.isReachable(leaderBallot.owner(), leaderIncarnation, nowNanos);
     }
 
     /** Whether the leader is heard, and answers what it is sent, and has done so for a while. */
-    boolean exchangesWithLeader(long nowNanos) {
+    boolean isConnectedToLeader(long nowNanos) {
         return !leaderBallot.equals(Ballot.NONE)
-                && leases.exchanges(leaderBallot.owner(), leaderIncarnation, nowNanos);
+                && leases.isConnected(leaderBallot.owner(), leaderIncarnation, nowNanos);
     }
 
     /** Whether another member with items is on a node that is not heard. */
-    boolean missesMember(long nowNanos) {
+    boolean hasUnreachableMember(long nowNanos) {
         return log.configuration().all().stream()
                 .filter(member -> member.role() != Member.Role.LOG && !member.node().equals(self))
-                .anyMatch(member -> !leases.hears(member.node(), nowNanos));
+                .anyMatch(member -> !leases.isReachable(member.node(), nowNanos));
     }
 
     // ---- Durability
@@ -358,11 +359,11 @@ final class Acceptor {
      * promise now.
      */
     boolean boundByLease(NodeId candidate, long nowNanos) {
-        if (recovered && leases.silent(nowNanos)) {
+        if (recovered && leases.isInRestartWait(nowNanos)) {
             return true;
         }
-        NodeId holder = countedIn.owner();
-        return !countedIn.equals(Ballot.NONE)
+        NodeId holder = leaseBallot.owner();
+        return !leaseBallot.equals(Ballot.NONE)
                 && !holder.equals(candidate)
                 && leases.grants(holder, leaderIncarnation, nowNanos);
     }
@@ -387,17 +388,17 @@ final class Acceptor {
         if (!ballot.isAbove(promised)) {
             return false;
         }
-        countOut();
+        withdrawLease();
         promised = ballot;
-        trimLsn = 0;
+        truncateLsn = 0;
         leaderBallot = Ballot.NONE;
         return true;
     }
 
-    private void countOut() {
-        if (!countedIn.equals(Ballot.NONE)) {
-            leases.withdraw(countedIn.owner(), group, countedIn);
-            countedIn = Ballot.NONE;
+    private void withdrawLease() {
+        if (!leaseBallot.equals(Ballot.NONE)) {
+            leases.withdraw(leaseBallot.owner(), group, leaseBallot);
+            leaseBallot = Ballot.NONE;
         }
     }
 
@@ -432,14 +433,14 @@ final class Acceptor {
         leaderBallot = accept.ballot();
         leaderIncarnation = accept.incarnation();
         if (logLost) {
-            tellStoreLost();
+            reportStoreLost();
             return;
         }
-        if (!(recovered && leases.silent(nowNanos))) {
-            countedIn = accept.ballot();
+        if (!(recovered && leases.isInRestartWait(nowNanos))) {
+            leaseBallot = accept.ballot();
         }
         if (storeLost && isNewLeader) {
-            tellStoreLost();
+            reportStoreLost();
         }
         if (!holdsPrevious(accept)) {
             port.send(
@@ -452,10 +453,10 @@ final class Acceptor {
         long heldLsn = accept.previousLsn() + accept.entries().size();
         long committedBefore = committedLsn;
         commitTo(Math.min(accept.committedLsn(), heldLsn));
-        trimTo(accept.trimLsn());
+        truncateTo(accept.truncateLsn());
         // News of what is committed need no answer: who misses them asks for them.
-        boolean onlyNews = accept.entries().isEmpty() && committedLsn > committedBefore;
-        if (!onlyNews) {
+        boolean isCommitUpdate = accept.entries().isEmpty() && committedLsn > committedBefore;
+        if (!isCommitUpdate) {
             sendWhenDurable(from, accepted(heldLsn));
         }
     }
@@ -467,7 +468,7 @@ final class Acceptor {
                 heldLsn,
                 committedLsn,
                 flushedLsn,
-                countedIn.equals(promised) ? leases.incarnation() : 0);
+                leaseBallot.equals(promised) ? leases.incarnation() : 0);
     }
 
     /** Tells the leader that is followed, if any, what is committed and flushed here. */
@@ -547,12 +548,12 @@ final class Acceptor {
     }
 
     /** The leader of the ballot leads no more, and relies on no lease that it has for it. */
-    void onCeded(Ballot ballot) {
+    void onSteppedDown(Ballot ballot) {
         if (leaderBallot.equals(ballot)) {
             leaderBallot = Ballot.NONE;
         }
-        if (countedIn.equals(ballot)) {
-            countedIn = Ballot.NONE;
+        if (leaseBallot.equals(ballot)) {
+            leaseBallot = Ballot.NONE;
         }
     }
 
@@ -580,12 +581,12 @@ final class Acceptor {
             deliveredLsn++;
             port.committed(log.entry(deliveredLsn));
         }
-        log.pack(deliveredLsn, port.pages());
+        log.moveToPages(deliveredLsn, port.pages());
     }
 
     void onFlushed(long lsn) {
         flushedLsn = Math.max(flushedLsn, lsn);
-        trimTo(trimLsn);
+        truncateTo(truncateLsn);
     }
 
     /**
@@ -593,17 +594,18 @@ final class Acceptor {
      * what is left is cut once that is flushed, for an idle leader does not say it again. A replica
      * without items relies on the stores of two others.
      */
-    void trimTo(long lsn) {
-        trimLsn = Math.max(trimLsn, lsn);
-        long toLsn = Math.min(storeLost ? trimLsn : Math.min(trimLsn, flushedLsn), committedLsn);
-        long releasedLsn = toLsn > log.baseLsn() ? port.cuts(toLsn) : toLsn;
+    void truncateTo(long lsn) {
+        truncateLsn = Math.max(truncateLsn, lsn);
+        long toLsn =
+                Math.min(storeLost ? truncateLsn : Math.min(truncateLsn, flushedLsn), committedLsn);
+        long releasedLsn = toLsn > log.baseLsn() ? port.beforeTruncation(toLsn) : toLsn;
         if (releasedLsn > log.baseLsn()) {
             Invariants.check(
                     releasedLsn <= committedLsn && (storeLost || releasedLsn <= flushedLsn),
                     "a log is cut only below what is committed, and what its store has flushed",
                     releasedLsn,
                     flushedLsn);
-            log.trimTo(releasedLsn);
+            log.truncateTo(releasedLsn);
         }
     }
 }

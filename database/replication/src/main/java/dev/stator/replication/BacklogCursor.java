@@ -11,8 +11,8 @@ final class BacklogCursor {
     /** Where files began that did not reach back as far as was wanted. */
     private long triedLsn = -1;
 
-    private boolean wasLookedAt;
-    private long lookedAtNanos;
+    private boolean wasChecked;
+    private long checkedAtNanos;
     private long missingEntries;
 
     /** Whether the member's next entries come from files. */
@@ -35,7 +35,7 @@ final class BacklogCursor {
 
     /** The member has all that was cut: what it lacks next is not compared with what it lacked. */
     void caughtUp() {
-        wasLookedAt = false;
+        wasChecked = false;
     }
 
     void readBegins() {
@@ -50,7 +50,7 @@ final class BacklogCursor {
      * Whether files that begin later than wanted are worth one try. A member whose last entries
      * were never committed asks for all of their ballot, though it may have most of it.
      */
-    boolean tries(long firstLsn) {
+    boolean tryOnce(long firstLsn) {
         boolean isNew = firstLsn != triedLsn;
         triedLsn = firstLsn;
         return isNew;
@@ -58,13 +58,13 @@ final class BacklogCursor {
 
     /** Whether the member lacks as much as a period ago: the log grows faster than it is sent. */
     boolean fallsBehind(long missing, long periodNanos, long nowNanos) {
-        long elapsedNanos = nowNanos - lookedAtNanos;
-        if (wasLookedAt && elapsedNanos < periodNanos) {
+        long elapsedNanos = nowNanos - checkedAtNanos;
+        if (wasChecked && elapsedNanos < periodNanos) {
             return false;
         }
-        boolean falls = wasLookedAt && elapsedNanos < 2 * periodNanos && missing >= missingEntries;
-        wasLookedAt = true;
-        lookedAtNanos = nowNanos;
+        boolean falls = wasChecked && elapsedNanos < 2 * periodNanos && missing >= missingEntries;
+        wasChecked = true;
+        checkedAtNanos = nowNanos;
         missingEntries = missing;
         return falls;
     }

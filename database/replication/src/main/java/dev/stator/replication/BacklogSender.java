@@ -30,10 +30,10 @@ public final class BacklogSender {
     }
 
     /** Above which LSN a member may need entries; {@code Long.MAX_VALUE} where none does. */
-    long lackedAboveLsn() {
+    long neededAboveLsn() {
         long lsn = Long.MAX_VALUE;
         for (Progress follower : followers.values()) {
-            if (follower.livesOnLog()) {
+            if (follower.needsOnlyLog()) {
                 lsn = Math.min(lsn, follower.matchLsn);
             }
         }
@@ -41,7 +41,7 @@ public final class BacklogSender {
     }
 
     /** Asks for the member's next entries, once it has the last ones. */
-    void readOn(Progress follower, long nowNanos) {
+    void readNext(Progress follower, long nowNanos) {
         if (follower.backlog.awaitsRead() || !follower.hasConfirmedAll()) {
             return;
         }
@@ -56,10 +56,10 @@ public final class BacklogSender {
     }
 
     /** What is to be read for a member now; empty where it waits no more. */
-    public Optional<Stretch> wantedBy(NodeId node) {
+    public Optional<BacklogRange> wantedBy(NodeId node) {
         return waiting(node)
                 .map(follower ->
-                        new Stretch(
+                        new BacklogRange(
                                 follower.nextLsn - 1,
                                 acceptor.log().baseLsn(),
                                 follower.messageBytes(acceptor.limits())));
@@ -72,34 +72,34 @@ public final class BacklogSender {
     /**
      * The files were read.
      *
-     * @param run the first entries of the stretch that follow each other, behind the one that
+     * @param read the first entries of the stretch that follow each other, behind the one that
      *     precedes them, of which LSN and ballot count; empty where there are none
      */
-    public void onRead(NodeId node, Stretch stretch, List<LogEntry> run, long nowNanos) {
-        waiting(node).ifPresent(follower -> onRead(follower, stretch, run, nowNanos));
+    public void onRead(NodeId node, BacklogRange range, List<LogEntry> read, long nowNanos) {
+        waiting(node).ifPresent(follower -> onRead(follower, range, read, nowNanos));
     }
 
-    private void onRead(Progress follower, Stretch stretch, List<LogEntry> run, long nowNanos) {
+    private void onRead(Progress follower, BacklogRange range, List<LogEntry> read, long nowNanos) {
         follower.backlog.readEnds();
-        if (follower.nextLsn != stretch.afterLsn() + 1 || !follower.livesOnLog()) {
+        if (follower.nextLsn != range.afterLsn() + 1 || !follower.needsOnlyLog()) {
             leadership.sendEntries(follower, nowNanos); // It has said something new meanwhile.
             return;
         }
-        if (run.isEmpty()
-                || (run.getFirst().lsn() != stretch.afterLsn()
-                        && !follower.backlog.tries(run.getFirst().lsn()))) {
+        if (read.isEmpty()
+                || (read.getFirst().lsn() != range.afterLsn()
+                        && !follower.backlog.tryOnce(read.getFirst().lsn()))) {
             leadership.needSnapshot(follower, nowNanos);
             return;
         }
-        List<LogEntry> entries = List.copyOf(run.subList(1, run.size()));
+        List<LogEntry> entries = List.copyOf(read.subList(1, read.size()));
         Invariants.check(
-                entries.getLast().lsn() == run.getFirst().lsn() + entries.size()
+                entries.getLast().lsn() == read.getFirst().lsn() + entries.size()
                         && entries.getLast().lsn() <= acceptor.committedLsn(),
                 "a backlog is a stretch of the committed log",
-                run.getFirst(),
+                read.getFirst(),
                 entries.getLast());
         follower.rewindTo(entries.getFirst().lsn());
-        leadership.send(follower, run.getFirst().ballot(), entries, nowNanos);
+        leadership.send(follower, read.getFirst().ballot(), entries, nowNanos);
         follower.sent(entries);
     }
 }

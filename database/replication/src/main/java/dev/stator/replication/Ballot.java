@@ -12,7 +12,7 @@ public record Ballot(long round, NodeId owner) implements Comparable<Ballot> {
     public static final Ballot NONE = new Ballot(0, new NodeId(0, 0));
 
     /** A message of a run does not outlive so many later ones. */
-    private static final int RUNS_APART = 1 << 10;
+    private static final int INCARNATION_MODULUS = 1 << 10;
 
     @Override
     public int compareTo(Ballot other) {
@@ -36,7 +36,8 @@ public record Ballot(long round, NodeId owner) implements Comparable<Ballot> {
      */
     Ballot next(NodeId newOwner, long incarnation) {
         long lowest = round + 1;
-        return new Ballot(lowest + Math.floorMod(incarnation - lowest, RUNS_APART), newOwner);
+        return new Ballot(
+                lowest + Math.floorMod(incarnation - lowest, INCARNATION_MODULUS), newOwner);
     }
 
     /** Written out, as for {@link NodeId}. */

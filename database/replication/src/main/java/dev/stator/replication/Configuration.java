@@ -58,12 +58,12 @@ public record Configuration(
     }
 
     /** The payload of the entry that adds successors to these members. */
-    byte[] joinedBy(List<Member> added) {
+    byte[] encodeJoint(List<Member> added) {
         return new Configuration(0, Ballot.NONE, members, added).encode();
     }
 
     /** The payload of the entry that ends a joint configuration. */
-    byte[] succeeded() {
+    byte[] encodeFinal() {
         return first(successors).encode();
     }
 

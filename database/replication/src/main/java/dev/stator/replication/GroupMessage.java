@@ -17,7 +17,7 @@ public sealed interface GroupMessage {
 
     /** Whether only a replica with a vote may answer it. */
     default boolean isForVoters() {
-        return this instanceof Inquiry || this instanceof Prepare || this instanceof Fetch;
+        return this instanceof PreVote || this instanceof Prepare || this instanceof Fetch;
     }
 
     /**
@@ -40,14 +40,14 @@ public sealed interface GroupMessage {
      *
      * @param ballot the highest ballot that the asker has promised
      */
-    record Inquiry(Ballot ballot) implements GroupMessage {}
+    record PreVote(Ballot ballot) implements GroupMessage {}
 
     /**
-     * Answers an {@link Inquiry}.
+     * Answers an {@link PreVote}.
      *
      * @param leaderHealthy whether the sender hears a leader of the group now, or is a healthy one
      */
-    record InquiryAnswer(Ballot ballot, boolean leaderHealthy) implements GroupMessage {}
+    record PreVoteAnswer(Ballot ballot, boolean leaderHealthy) implements GroupMessage {}
 
     /**
      * Phase 1a.
@@ -62,9 +62,9 @@ public sealed interface GroupMessage {
      * its last entry; the candidate adopts the whole log of the acceptor whose last entry is the
      * highest.
      *
-     * @param trimmedLsn the sender holds entries above this LSN only
+     * @param truncatedLsn the sender holds entries above this LSN only
      */
-    record Promise(Ballot ballot, long lastLsn, Ballot lastBallot, long trimmedLsn)
+    record Promise(Ballot ballot, long lastLsn, Ballot lastBallot, long truncatedLsn)
             implements GroupMessage {}
 
     /**
@@ -98,7 +98,7 @@ public sealed interface GroupMessage {
      * the entry named by {@code previousLsn} and {@code previousBallot}.
      *
      * @param committedLsn up to where the log is committed
-     * @param trimLsn up to where entries are no longer needed by the group
+     * @param truncateLsn up to where entries are no longer needed by the group
      * @param incarnation the incarnation of the leader
      */
     record Accept(
@@ -107,7 +107,7 @@ public sealed interface GroupMessage {
             Ballot previousBallot,
             List<LogEntry> entries,
             long committedLsn,
-            long trimLsn,
+            long truncateLsn,
             long incarnation)
             implements GroupMessage {
 
@@ -119,7 +119,7 @@ public sealed interface GroupMessage {
                     previousBallot,
                     List.of(),
                     committedLsn,
-                    trimLsn,
+                    truncateLsn,
                     incarnation);
         }
     }
@@ -129,31 +129,31 @@ public sealed interface GroupMessage {
      *
      * @param committedLsn up to where the sender knows the log to be committed
      * @param flushedLsn up to where the sender's store holds the effects on disk
-     * @param grantIncarnation the incarnation of the sender, which from now on counts this group
+     * @param leaseIncarnation the incarnation of the sender, which from now on counts this group
      *     into the lease that its heartbeat answers renew; zero where it grants none
      */
     record Accepted(
-            Ballot ballot, long lsn, long committedLsn, long flushedLsn, long grantIncarnation)
+            Ballot ballot, long lsn, long committedLsn, long flushedLsn, long leaseIncarnation)
             implements GroupMessage {}
 
     /**
      * The sender's log does not hold the previous entry of an {@link Accept}.
      *
      * @param tryFromLsn the leader should go on from here; never above the sender's end of log + 1,
-     *     and {@link #NOWHERE} where the sender has no log that could go on
+     *     and {@link #NO_LOG} where the sender has no log that could go on
      * @param flushedLsn up to where the sender's store holds the effects on disk; where it has no
      *     log, what it must know to be committed before it votes
      */
     record Behind(Ballot ballot, long tryFromLsn, long flushedLsn) implements GroupMessage {
         /** In the place of an LSN: the sender needs a snapshot, or a start of its log. */
-        public static final long NOWHERE = 0;
+        public static final long NO_LOG = 0;
     }
 
     /**
      * The sender has no items, and goes on as a log replica: it takes entries and votes, but needs
      * a snapshot to lead and to serve reads.
      */
-    record Unfilled(Ballot ballot) implements GroupMessage {}
+    record StoreEmpty(Ballot ballot) implements GroupMessage {}
 
     /**
      * The answer to a log replica that has no log yet, or lacks what was cut: its log goes on above
@@ -204,8 +204,8 @@ public sealed interface GroupMessage {
      *
      * @param successors in the order of their turns; the first one campaigns at once
      */
-    record HandedOver(Ballot ballot, List<NodeId> successors) implements GroupMessage {
-        public HandedOver {
+    record LeadershipTransfer(Ballot ballot, List<NodeId> successors) implements GroupMessage {
+        public LeadershipTransfer {
             successors = List.copyOf(successors);
         }
 
@@ -214,8 +214,8 @@ public sealed interface GroupMessage {
         }
 
         /** What the first successor says where it does not want to lead. */
-        HandedOver passedOn() {
-            return new HandedOver(ballot, successors.subList(1, successors.size()));
+        LeadershipTransfer toNextSuccessor() {
+            return new LeadershipTransfer(ballot, successors.subList(1, successors.size()));
         }
     }
 }

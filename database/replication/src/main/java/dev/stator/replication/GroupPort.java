@@ -59,7 +59,7 @@ public interface GroupPort {
      *
      * @return up to where it is cut; for the rest this is called again with each tick
      */
-    long cuts(long toLsn);
+    long beforeTruncation(long toLsn);
 
     /** Whether there are such files. */
     boolean hasBacklog();

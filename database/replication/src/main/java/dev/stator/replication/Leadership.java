@@ -24,7 +24,7 @@ final class Leadership {
      * thousands of groups ask, the answers may come later than the next questions, which would make
      * them later still.
      */
-    private static final int PATIENCE_DOUBLED_MAX = 5;
+    private static final int BACKOFF_DOUBLINGS_MAX = 5;
 
     private final Ballot ballot;
     private final long ballotStartLsn;
@@ -38,13 +38,13 @@ final class Leadership {
     /** All other members, and those that are about to become some. */
     private final SequencedMap<NodeId, Progress> followers = new TreeMap<>();
 
-    private Electorate electorate;
+    private QuorumTracker quorums;
     private final MemberChange change;
-    private long toldDismissedNanos;
-    private boolean handsOver;
+    private long removalSentNanos;
+    private boolean isTransferring;
 
     /** What was committed when the hand-over began. */
-    private long handOverLsn = Long.MAX_VALUE;
+    private long transferLsn = Long.MAX_VALUE;
 
     private final long beganNanos;
 
@@ -64,7 +64,7 @@ final class Leadership {
         this.leases = acceptor.leases();
         this.port = port;
         this.progressAtNanos = nowNanos;
-        this.toldDismissedNanos = nowNanos;
+        this.removalSentNanos = nowNanos;
         this.beganNanos = nowNanos;
         Invariants.check(
                 acceptor.log().configuration().mayLead(leases.self()),
@@ -72,7 +72,7 @@ final class Leadership {
         long lastLsn = acceptor.log().lastLsn();
         this.ballotStartLsn = lastLsn + 1;
         this.change = new MemberChange(acceptor.log().configuration());
-        this.electorate = electorate();
+        this.quorums = quorums();
         this.retention = new LogRetention(acceptor, followers.values());
         this.backlogs = new BacklogSender(this, acceptor, followers, port);
         this.persistedToLsn = lastLsn;
@@ -91,20 +91,20 @@ final class Leadership {
     // ---- Members
 
     /** Counts by the configuration in force, and follows whom it names. */
-    private Electorate electorate() {
+    private QuorumTracker quorums() {
         Configuration configuration = acceptor.log().configuration();
-        configuration.all().forEach(this::follow);
-        change.wanted().forEach(member -> prepare(member, configuration));
-        change.dismiss(followers, configuration);
-        return new Electorate(configuration, leases.self(), followers);
+        configuration.all().forEach(this::track);
+        change.wanted().forEach(member -> trackFutureMember(member, configuration));
+        change.removeFormerMembers(followers, configuration);
+        return new QuorumTracker(configuration, leases.self(), followers);
     }
 
     /** A member to be is given what it is to have; a log replica does not ask for items. */
-    private void prepare(Member wanted, Configuration present) {
+    private void trackFutureMember(Member wanted, Configuration present) {
         if (present.mayLead(wanted.node())) {
             return; // It has its items, or asks for them itself.
         }
-        follow(wanted);
+        track(wanted);
         Progress follower = followers.get(wanted.node());
         if (follower != null
                 && follower.storesItems
@@ -114,7 +114,7 @@ final class Leadership {
     }
 
     /** A storage member keeps its items while it may lead: the change may be given up. */
-    private void follow(Member member) {
+    private void track(Member member) {
         NodeId node = member.node();
         if (!node.equals(leases.self())) {
             followers.computeIfAbsent(
@@ -132,7 +132,7 @@ final class Leadership {
     }
 
     Configuration configuration() {
-        return electorate.configuration();
+        return quorums.configuration();
     }
 
     /**
@@ -148,7 +148,7 @@ final class Leadership {
         }
         change.want(wanted);
         List<NodeId> before = List.copyOf(followers.keySet());
-        electorate = electorate();
+        quorums = quorums();
         followers.forEach((node, added) -> {
             if (!before.contains(node)) {
                 port.unanswered(node); // It knows nothing of the group yet.
@@ -156,20 +156,20 @@ final class Leadership {
             }
         });
         advanceChange(nowNanos);
-        return change.isDone(configuration()) && isSettled();
+        return change.isDone(configuration()) && isConfigurationStable();
     }
 
     /** Whether the configuration in force is committed, in this ballot, and no joint one. */
-    private boolean isSettled() {
+    private boolean isConfigurationStable() {
         return acceptor.committedLsn() >= Math.max(ballotStartLsn, configuration().lsn())
                 && !configuration().isJoint();
     }
 
     /** Whether this leader may not lead any more, which is committed, or has handed over. */
-    boolean isDismissed() {
-        return electorate.hasLeader()
-                ? handsOver && acceptor.committedLsn() == acceptor.log().lastLsn()
-                : isSettled();
+    boolean mustStepDown() {
+        return quorums.includesLeader()
+                ? isTransferring && acceptor.committedLsn() == acceptor.log().lastLsn()
+                : isConfigurationStable();
     }
 
     /**
@@ -177,26 +177,26 @@ final class Leadership {
      * while; not soon after the last change of leader, which it may have asked for, nor while
      * somebody is sent a snapshot, which would begin anew.
      */
-    boolean isFirstUpToDate(long nowNanos) {
+    boolean isPreferredLeaderReady(long nowNanos) {
         NodeId node = configuration().all().getFirst().node();
         Progress follower = followers.get(node);
-        long sinceNanos = leases.exchangingSinceNanos(node);
+        long sinceNanos = leases.connectedSinceNanos(node);
         return follower != null
                 && sinceNanos != 0
                 && Math.min(nowNanos - sinceNanos, nowNanos - beganNanos)
                         >= 2 * leases.timing().stallNanos()
-                && !leases.flickers(node, nowNanos)
-                && isSettled()
+                && !leases.isFlapping(node, nowNanos)
+                && isConfigurationStable()
                 && followers.values().stream().noneMatch(other -> other.snapshotUnderWay)
-                && follower.flushes()
-                && follower.holdsGrant(nowNanos)
+                && follower.hasStore()
+                && follower.holdsLease(nowNanos)
                 && follower.matchLsn >= acceptor.committedLsn();
     }
 
     /** Another member is to lead as soon as nothing is under way. */
-    void handOver() {
-        handsOver = true;
-        handOverLsn = Math.min(handOverLsn, acceptor.committedLsn());
+    void transferLeadership() {
+        isTransferring = true;
+        transferLsn = Math.min(transferLsn, acceptor.committedLsn());
     }
 
     /**
@@ -204,14 +204,14 @@ final class Leadership {
      * that lag or whose links flicker, and last this replica itself.
      */
     List<NodeId> successors(List<NodeId> inTurn, long nowNanos) {
-        long wantedLsn = Math.min(handOverLsn, acceptor.committedLsn());
+        long wantedLsn = Math.min(transferLsn, acceptor.committedLsn());
         List<NodeId> successors = new ArrayList<>();
         List<NodeId> lagging = new ArrayList<>();
         for (NodeId node : inTurn) {
             Progress follower = followers.get(node);
-            if (follower != null && follower.flushes() && leases.hears(node, nowNanos)) {
+            if (follower != null && follower.hasStore() && leases.isReachable(node, nowNanos)) {
                 boolean keepsUp =
-                        follower.matchLsn >= wantedLsn && !leases.flickers(node, nowNanos);
+                        follower.matchLsn >= wantedLsn && !leases.isFlapping(node, nowNanos);
                 (keepsUp ? successors : lagging).add(node);
             }
         }
@@ -232,16 +232,16 @@ final class Leadership {
         }
         byte[] next =
                 present.isJoint()
-                        ? present.succeeded()
+                        ? present.encodeFinal()
                         : change.next(present, followers, acceptor.log().lastLsn(), nowNanos);
         if (next == null) {
             next =
-                    change.withoutSilentVoter(
+                    change.withoutUnresponsiveVoter(
                             present, followers, leases.timing().leaseNanos(), nowNanos);
         }
         if (next != null) {
             long lsn = append(LogEntry.Kind.CONFIGURATION, next);
-            electorate = electorate();
+            quorums = quorums();
             for (Member member : configuration().all()) {
                 Progress added = followers.get(member.node());
                 if (added != null && !present.hasVoter(member.node())) {
@@ -253,7 +253,7 @@ final class Leadership {
     }
 
     private boolean hasNextLeader() {
-        long lsn = Math.max(retention.trimLsn(), ballotStartLsn);
+        long lsn = Math.max(retention.truncateLsn(), ballotStartLsn);
         return MemberChange.hasNextLeader(configuration(), followers, selfMatchLsn, lsn);
     }
 
@@ -266,28 +266,32 @@ final class Leadership {
     /**
      * @return until it is to be done again
      */
-    private long tellDismissed(long nowNanos) {
+    private long notifyRemovedMembers(long nowNanos) {
         long everyNanos = leases.timing().retransmitNanos();
-        List<NodeId> heard =
-                change.dismissed().stream().filter(node -> leases.hears(node, nowNanos)).toList();
-        if (heard.isEmpty()) {
-            return ReplicationGroup.ASLEEP;
+        List<NodeId> reachable =
+                change.removed().stream()
+                        .filter(node -> leases.isReachable(node, nowNanos))
+                        .toList();
+        if (reachable.isEmpty()) {
+            return ReplicationGroup.IDLE;
         }
-        if (nowNanos - toldDismissedNanos >= everyNanos) {
-            toldDismissedNanos = nowNanos;
-            heard.forEach(this::tellRemoved);
+        if (nowNanos - removalSentNanos >= everyNanos) {
+            removalSentNanos = nowNanos;
+            reachable.forEach(this::notifyRemoved);
         }
-        return toldDismissedNanos + everyNanos - nowNanos;
+        return removalSentNanos + everyNanos - nowNanos;
     }
 
     /** A node says that it has no replica, or none any more. */
     void onLeft(NodeId node) {
-        change.dismissed().remove(node);
+        change.removed().remove(node);
     }
 
     /** Tells a node that is no member that it is none, where that is committed. */
-    void tellRemoved(NodeId node) {
-        if (!followers.containsKey(node) && !node.equals(leases.self()) && isSettled()) {
+    void notifyRemoved(NodeId node) {
+        if (!followers.containsKey(node)
+                && !node.equals(leases.self())
+                && isConfigurationStable()) {
             port.send(node, acceptor.removal());
         }
     }
@@ -301,8 +305,8 @@ final class Leadership {
         ReplicaLog log = acceptor.log();
         if (log.lastLsn() - acceptor.committedLsn() >= limits.uncommittedEntries()
                 || uncommittedBytes >= limits.uncommittedBytes()
-                || handsOver
-                || !electorate.hasLeader() // Who is leaving leaves nothing open.
+                || isTransferring
+                || !quorums.includesLeader() // Who is leaving leaves nothing open.
                 || !retention.mayGrow()) {
             return 0;
         }
@@ -314,7 +318,7 @@ final class Leadership {
         LogEntry entry = new LogEntry(log.lastLsn() + 1, ballot, kind, payload);
         log.append(entry);
         uncommittedBytes += entry.sizeBytes();
-        retention.grown(entry.sizeBytes());
+        retention.onAppended(entry.sizeBytes());
         return entry.lsn();
     }
 
@@ -331,7 +335,7 @@ final class Leadership {
         for (Progress follower : followers.values()) {
             sendEntries(follower, nowNanos);
         }
-        tellCommitted(nowNanos);
+        sendCommitUpdates(nowNanos);
     }
 
     /**
@@ -351,8 +355,8 @@ final class Leadership {
     void sendEntries(Progress follower, long nowNanos) {
         ReplicaLog log = acceptor.log();
         if (follower.nextLsn <= log.baseLsn()) {
-            if (follower.backlog.isUsed() && follower.livesOnLog()) {
-                backlogs.readOn(follower, nowNanos);
+            if (follower.backlog.isUsed() && follower.needsOnlyLog()) {
+                backlogs.readNext(follower, nowNanos);
                 return;
             }
             follower.rewindTo(log.baseLsn() + 1); // If it lacks what was cut it says so.
@@ -363,7 +367,7 @@ final class Leadership {
         }
         while (follower.nextLsn <= log.lastLsn()
                 && !follower.needsSnapshot
-                && follower.mayBeSent(limits)) {
+                && follower.maySend(limits)) {
             List<LogEntry> entries =
                     log.from(follower.nextLsn, log.lastLsn(), follower.messageBytes(limits));
             send(follower, entries, nowNanos);
@@ -390,11 +394,11 @@ final class Leadership {
                         previous,
                         entries,
                         acceptor.committedLsn(),
-                        retention.trimLsn(),
+                        retention.truncateLsn(),
                         leases.incarnation()));
         follower.lastSentNanos = nowNanos;
         follower.sentCommittedLsn = acceptor.committedLsn();
-        follower.sentTrimLsn = retention.trimLsn();
+        follower.sentTruncateLsn = retention.truncateLsn();
     }
 
     // ---- Answers
@@ -408,30 +412,30 @@ final class Leadership {
         Progress follower = followers.get(from);
         if (from.equals(leases.self())) {
             selfMatchLsn = Math.max(selfMatchLsn, accepted.lsn());
-        } else if (follower != null && !follower.isOfPresentLog(accepted)) {
-            if (follower.isRefilled(accepted)) {
+        } else if (follower != null && !follower.isFromCurrentLog(accepted)) {
+            if (follower.isRebuilt(accepted)) {
                 follower.needsSnapshot = false; // It grants something with its next answer.
-                follower.askedInVain = 0;
+                follower.unansweredProbes = 0;
             }
             return;
         } else if (follower != null) { // A node that is not a member has no voice.
-            if (follower.isNews(accepted)) {
-                follower.askedInVain = 0;
+            if (follower.showsProgress(accepted)) {
+                follower.unansweredProbes = 0;
             }
             if (accepted.lsn() < follower.matchLsn) { // It speaks by itself, and may miss news.
                 follower.sentCommittedLsn =
                         Math.min(follower.sentCommittedLsn, accepted.committedLsn());
             }
             follower.confirm(accepted.lsn());
-            follower.reportsFlushed(accepted.flushedLsn());
-            follower.lacksItems &= follower.keptOf(accepted.flushedLsn()) == 0;
+            follower.onFlushReport(accepted.flushedLsn());
+            follower.lacksItems &= follower.validFlushedLsn(accepted.flushedLsn()) == 0;
             follower.committedLsn = Math.max(follower.committedLsn, accepted.committedLsn());
-            long granting = accepted.grantIncarnation();
+            long granting = accepted.leaseIncarnation();
             boolean mayCount =
-                    accepted.lsn() >= follower.grantsFromLsn
+                    accepted.lsn() >= follower.leaseFromLsn
                             && granting > follower.withdrawnIncarnation;
             if (granting == 0 || mayCount) {
-                follower.grantIncarnation = granting;
+                follower.leaseIncarnation = granting;
             }
         }
         advanceCommit(nowNanos);
@@ -445,7 +449,7 @@ final class Leadership {
      * entry is under way that would tell it, it is told with the next flush and not with the next
      * tick: whoever reads after a write was answered expects to find it.
      */
-    private void tellCommitted(long nowNanos) {
+    private void sendCommitUpdates(long nowNanos) {
         long committedLsn = acceptor.committedLsn();
         if (committedLsn < acceptor.log().lastLsn()) {
             return;
@@ -459,30 +463,30 @@ final class Leadership {
 
     void onBehind(NodeId from, GroupMessage.Behind behind, long nowNanos) {
         Progress follower = followers.get(from);
-        boolean nowhere = behind.tryFromLsn() == GroupMessage.Behind.NOWHERE;
-        if (follower == null || (!nowhere && behind.tryFromLsn() <= follower.matchLsn)) {
+        boolean hasNoLog = behind.tryFromLsn() == GroupMessage.Behind.NO_LOG;
+        if (follower == null || (!hasNoLog && behind.tryFromLsn() <= follower.matchLsn)) {
             return; // An answer to a message that was overtaken.
         }
-        boolean isCut = nowhere || behind.tryFromLsn() <= acceptor.log().baseLsn();
-        if (isCut && !follower.storesItems) {
-            startLog(follower, nowhere ? behind.flushedLsn() : 0);
+        boolean isTruncated = hasNoLog || behind.tryFromLsn() <= acceptor.log().baseLsn();
+        if (isTruncated && !follower.storesItems) {
+            startLog(follower, hasNoLog ? behind.flushedLsn() : 0);
             return;
         }
-        if (follower.returning() == null) {
-            long flushedLsn = follower.keptOf(behind.flushedLsn());
-            follower.flushedLsn = nowhere ? 0 : Math.max(follower.flushedLsn, flushedLsn);
+        if (follower.readmission() == null) {
+            long flushedLsn = follower.validFlushedLsn(behind.flushedLsn());
+            follower.flushedLsn = hasNoLog ? 0 : Math.max(follower.flushedLsn, flushedLsn);
         }
-        if (!nowhere && follower.isResentFrom(behind.tryFromLsn())) {
+        if (!hasNoLog && follower.isResentFrom(behind.tryFromLsn())) {
             return;
         }
-        if (isCut) {
-            if (nowhere || !follower.livesOnLog() || !port.hasBacklog()) {
+        if (isTruncated) {
+            if (hasNoLog || !follower.needsOnlyLog() || !port.hasBacklog()) {
                 needSnapshot(follower, nowNanos);
                 return;
             }
             follower.backlog.begin();
         }
-        follower.askedInVain = 0;
+        follower.unansweredProbes = 0;
         follower.resendFrom(Math.min(behind.tryFromLsn(), acceptor.log().lastLsn() + 1));
         follower.needsSnapshot = false;
         sendNext(follower, nowNanos);
@@ -517,7 +521,7 @@ final class Leadership {
     }
 
     /** The member goes on as a log replica until it has a snapshot. */
-    void onUnfilled(NodeId from, long nowNanos) {
+    void onStoreEmpty(NodeId from, long nowNanos) {
         Progress follower = followers.get(from);
         if (follower != null && follower.storesItems && !follower.lacksItems) {
             follower.lacksItems = true;
@@ -538,15 +542,15 @@ final class Leadership {
         if (member == null) {
             return;
         }
-        Progress.Return asked = member.returning();
-        if (asked == null || asked.incarnation() < lost.incarnation()) {
+        Progress.ReadmissionRequest request = member.readmission();
+        if (request == null || request.incarnation() < lost.incarnation()) {
             member.loseLog(lost.incarnation(), nowNanos);
-        } else if (asked.incarnation() == lost.incarnation()) {
-            readmit(member, asked);
+        } else if (request.incarnation() == lost.incarnation()) {
+            readmit(member, request);
         }
     }
 
-    private void readmit(Progress member, Progress.Return asked) {
+    private void readmit(Progress member, Progress.ReadmissionRequest request) {
         long leaseNanos = leases.timing().leaderLeaseNanos();
         for (Member each : configuration().all()) {
             Progress other = followers.get(each.node());
@@ -554,15 +558,15 @@ final class Leadership {
                     other == null // This leader itself.
                             || other == member
                             || !configuration().hasVoter(each.node())
-                            || (other.hasGrantedSince(asked.askedNanos(), leaseNanos)
+                            || (other.hasGrantedSince(request.requestedNanos(), leaseNanos)
                                     && other.matchLsn >= configuration().lsn());
             if (!confirmed) {
                 return;
             }
         }
-        long lsn = asked.lsn() == 0 ? acceptor.log().lastLsn() : asked.lsn();
-        member.readmitFrom(asked, lsn);
-        port.send(member.node, new GroupMessage.Readmission(ballot, asked.incarnation(), lsn));
+        long lsn = request.lsn() == 0 ? acceptor.log().lastLsn() : request.lsn();
+        member.readmitFrom(request, lsn);
+        port.send(member.node, new GroupMessage.Readmission(ballot, request.incarnation(), lsn));
     }
 
     /** Which LSN a snapshot for a follower must reach. */
@@ -571,10 +575,11 @@ final class Leadership {
         if (follower == null) {
             return 0;
         }
-        Progress.Return asked = follower.returning();
+        Progress.ReadmissionRequest request = follower.readmission();
         // One that goes on with the log cuts it where it is told to.
         return Math.max(
-                asked == null ? 0 : asked.lsn(), follower.lacksItems ? retention.trimLsn() : 0);
+                request == null ? 0 : request.lsn(),
+                follower.lacksItems ? retention.truncateLsn() : 0);
     }
 
     boolean needsSnapshot(NodeId follower) {
@@ -586,12 +591,12 @@ final class Leadership {
         Progress follower = followers.get(from);
         if (follower != null) {
             follower.withdrawnIncarnation = leases.latestIncarnation(from);
-            follower.grantIncarnation = 0;
+            follower.leaseIncarnation = 0;
         }
     }
 
     private void advanceCommit(long nowNanos) {
-        long lsn = electorate.agreedLsn(selfMatchLsn);
+        long lsn = quorums.quorumLsn(selfMatchLsn);
         long before = acceptor.committedLsn();
         if (lsn < ballotStartLsn || lsn <= before || !mayCommit()) {
             return;
@@ -617,8 +622,8 @@ final class Leadership {
     private void configurationCommitted(long nowNanos) {
         if (configuration().isJoint()) {
             advanceChange(nowNanos);
-        } else if (isSettled()) {
-            tellDismissed(nowNanos);
+        } else if (isConfigurationStable()) {
+            notifyRemovedMembers(nowNanos);
             port.membersChanged();
         }
     }
@@ -626,7 +631,7 @@ final class Leadership {
     // ---- Lease
 
     boolean holdsLease(long nowNanos) {
-        return electorate.grantsLease(nowNanos);
+        return quorums.grantsLease(nowNanos);
     }
 
     /** New members grant a lease only once they hold the joint configuration, which takes time. */
@@ -642,10 +647,12 @@ final class Leadership {
      * fares is a matter of the whole node, which resigns for all groups at once.
      */
     boolean stalled(long nowNanos) {
-        boolean retreats = handsOver && !leases.hasSteadyQuorum(configuration(), nowNanos);
-        long patienceNanos = retreats ? leases.timing().leaseNanos() : leases.timing().stallNanos();
+        boolean leavesUnstableQuorum =
+                isTransferring && !leases.hasStableQuorum(configuration(), nowNanos);
+        long timeoutNanos =
+                leavesUnstableQuorum ? leases.timing().leaseNanos() : leases.timing().stallNanos();
         return acceptor.committedLsn() < persistedToLsn // The time counts from the flush.
-                && nowNanos - progressAtNanos >= patienceNanos
+                && nowNanos - progressAtNanos >= timeoutNanos
                 && !MemberChange.isLastWithItems(configuration(), followers);
     }
 
@@ -660,51 +667,55 @@ final class Leadership {
         boolean busy =
                 !change.isDone(configuration())
                         || acceptor.committedLsn() < acceptor.log().lastLsn();
-        long idleNanos = busy ? 0 : Math.min(retention.idleNanos(), tellDismissed(nowNanos));
+        long idleNanos = busy ? 0 : Math.min(retention.idleNanos(), notifyRemovedMembers(nowNanos));
         for (Progress follower : followers.values()) {
-            idleNanos = Math.min(idleNanos, attend(follower, nowNanos));
+            idleNanos = Math.min(idleNanos, tickFollower(follower, nowNanos));
         }
         return idleNanos;
     }
 
-    private long attend(Progress follower, long nowNanos) {
+    private long tickFollower(Progress follower, long nowNanos) {
         boolean upToDate = follower.matchLsn == acceptor.log().lastLsn();
         // One that has withdrawn will not come back to this ballot. It is asked all the same: its
         // refusal brings about a higher one, and had better not meet a write that is under way.
-        boolean counted = follower.holdsGrant(nowNanos);
-        boolean told =
+        boolean hasLease = follower.holdsLease(nowNanos);
+        boolean isInformed =
                 follower.sentCommittedLsn == acceptor.committedLsn()
-                        && follower.sentTrimLsn == retention.trimLsn()
-                        && !follower.heardTooLittle(nowNanos);
-        boolean settled =
-                upToDate && counted && told && !follower.needsSnapshot && !follower.lacksItems;
-        if (settled
+                        && follower.sentTruncateLsn == retention.truncateLsn()
+                        && !follower.needsFreshUpdate(nowNanos);
+        boolean isInSync =
+                upToDate
+                        && hasLease
+                        && isInformed
+                        && !follower.needsSnapshot
+                        && !follower.lacksItems;
+        if (isInSync
                 && follower.committedLsn == acceptor.committedLsn()
                 && (!follower.storesItems || follower.flushedLsn >= acceptor.committedLsn())) {
-            return ReplicationGroup.ASLEEP;
+            return ReplicationGroup.IDLE;
         }
-        if (follower.exchangesAnew()) {
-            follower.askedInVain = 0; // It counts on being told soon what it has missed.
+        if (follower.hasReconnected()) {
+            follower.unansweredProbes = 0; // It counts on being told soon what it has missed.
         }
         // A member says by itself what it has flushed, and that it misses news of a commit; only
         // if that was lost it has to be asked.
-        long patienceNanos =
-                (settled ? leases.timing().stallNanos() : leases.timing().retransmitNanos())
-                        << Math.min(follower.askedInVain, PATIENCE_DOUBLED_MAX);
-        if (upToDate && !told) {
+        long timeoutNanos =
+                (isInSync ? leases.timing().stallNanos() : leases.timing().retransmitNanos())
+                        << Math.min(follower.unansweredProbes, BACKOFF_DOUBLINGS_MAX);
+        if (upToDate && !isInformed) {
             send(follower, List.of(), nowNanos);
         }
-        if (!leases.hears(follower.node, nowNanos)) {
-            follower.askedInVain = 0;
-            return ReplicationGroup.ASLEEP; // Once it is heard again, it is asked.
+        if (!leases.isReachable(follower.node, nowNanos)) {
+            follower.unansweredProbes = 0;
+            return ReplicationGroup.IDLE; // Once it is heard again, it is asked.
         }
-        if (nowNanos - follower.lastSentNanos >= patienceNanos) {
-            ask(follower, nowNanos);
+        if (nowNanos - follower.lastSentNanos >= timeoutNanos) {
+            probe(follower, nowNanos);
         }
-        long toAskNanos = follower.lastSentNanos + patienceNanos - nowNanos;
+        long untilProbeNanos = follower.lastSentNanos + timeoutNanos - nowNanos;
         return follower.needsSnapshot || follower.lacksItems
-                ? Math.min(toAskNanos, repeatOffer(follower, nowNanos))
-                : toAskNanos;
+                ? Math.min(untilProbeNanos, retrySnapshotOffer(follower, nowNanos))
+                : untilProbeNanos;
     }
 
     /**
@@ -713,7 +724,7 @@ final class Leadership {
      *
      * @return until the next time
      */
-    private long repeatOffer(Progress follower, long nowNanos) {
+    private long retrySnapshotOffer(Progress follower, long nowNanos) {
         long everyNanos = leases.timing().retransmitNanos();
         if (!follower.snapshotOffered || nowNanos - follower.snapshotOfferedNanos >= everyNanos) {
             offerSnapshot(follower, nowNanos);
@@ -731,14 +742,14 @@ final class Leadership {
      * Asks what the follower holds of what was sent, without sending it once more: that may still
      * wait in a queue, which copies would make longer. Where something was lost it says so.
      */
-    private void ask(Progress follower, long nowNanos) {
+    private void probe(Progress follower, long nowNanos) {
         if (follower.backlog.awaitsRead()) {
             follower.lastSentNanos = nowNanos; // It is the member who waits.
             return;
         }
         follower.backlog.end();
-        follower.asked();
-        if (follower.askedInVain > 1) {
+        follower.onProbe();
+        if (follower.unansweredProbes > 1) {
             port.unanswered(follower.node);
         }
         send(follower, List.of(), nowNanos);
@@ -772,13 +783,13 @@ final class Leadership {
         return backlogs;
     }
 
-    KeptLog keptLog() {
-        return retention.keptLog();
+    RetainedLog retainedLog() {
+        return retention.retainedLog();
     }
 
     /** Cuts all of the log that may go, whoever lags. */
-    void leaveBehind(long nowNanos) {
-        retention.leaveBehind(nowNanos);
+    void forceTruncation(long nowNanos) {
+        retention.forceTruncation(nowNanos);
     }
 
     /** How many entries of the log each other member lacks. */

@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
  * It is still answered, or two nodes that took each other for deaf would do so for ever.
  *
  * <p><b>After a restart</b> a node does not remember what it granted: for one whole lease it
- * promises and counts in nothing ({@link #silent}).
+ * promises and counts in nothing ({@link #isInRestartWait}).
  *
  * <p>Single owner: the shard's thread. Clocks of two machines are never compared.
  */
@@ -36,7 +36,7 @@ public final class Leases {
     private final NodeId self;
     private final long incarnation;
     private final Timing timing;
-    private final long silentUntilNanos;
+    private final long restartWaitEndNanos;
     private final SequencedMap<NodeId, PeerLink> links = new TreeMap<>();
 
     /**
@@ -53,21 +53,21 @@ public final class Leases {
         this.self = self;
         this.incarnation = incarnation;
         this.timing = timing;
-        this.silentUntilNanos = startedAtNanos + timing.leaseNanos();
-        know(peers);
+        this.restartWaitEndNanos = startedAtNanos + timing.leaseNanos();
+        setNodes(peers);
     }
 
     /**
      * The cluster has these nodes from now on. Another one is sent nothing once it is silent. The
      * link to it stays: by that a message that is late is told from a new one.
      */
-    public void know(Collection<NodeId> nodes) {
+    public void setNodes(Collection<NodeId> nodes) {
         for (NodeId node : nodes) {
             if (!node.equals(self)) {
                 link(node);
             }
         }
-        links.forEach((node, link) -> link.become(nodes.contains(node)));
+        links.forEach((node, link) -> link.setListed(nodes.contains(node)));
     }
 
     public long incarnation() {
@@ -79,12 +79,12 @@ public final class Leases {
     }
 
     /** Whether this node may still be bound by leases that it granted before it restarted. */
-    boolean silent(long nowNanos) {
-        return nowNanos - silentUntilNanos < 0;
+    boolean isInRestartWait(long nowNanos) {
+        return nowNanos - restartWaitEndNanos < 0;
     }
 
     /** Whether the given run of a node has been heard within a lease. */
-    boolean hears(NodeId peer, long peerIncarnation, long nowNanos) {
+    boolean isReachable(NodeId peer, long peerIncarnation, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null
                 && link.peerIncarnation() == peerIncarnation
@@ -92,7 +92,7 @@ public final class Leases {
     }
 
     /** Whether any run of a node has been heard within a lease. */
-    public boolean hears(NodeId peer, long nowNanos) {
+    public boolean isReachable(NodeId peer, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null && link.isUp(timing.leaseNanos(), nowNanos);
     }
@@ -101,37 +101,37 @@ public final class Leases {
      * Whether so many of the members' nodes are heard that one of them can be elected. In its first
      * lease a node has not heard of all that are there, and takes them to be.
      */
-    boolean hearsQuorum(Configuration configuration, long nowNanos) {
-        List<NodeId> heard = new ArrayList<>();
+    boolean reachesQuorum(Configuration configuration, long nowNanos) {
+        List<NodeId> reachable = new ArrayList<>();
         for (Member member : configuration.all()) {
-            if (member.node().equals(self) || hears(member.node(), nowNanos)) {
-                heard.add(member.node());
+            if (member.node().equals(self) || isReachable(member.node(), nowNanos)) {
+                reachable.add(member.node());
             }
         }
-        return configuration.isQuorum(heard) || silent(nowNanos);
+        return configuration.isQuorum(reachable) || isInRestartWait(nowNanos);
     }
 
     /** Returns whether the link to a node has lately broken and healed more than once. */
-    boolean flickers(NodeId peer, long nowNanos) {
+    boolean isFlapping(NodeId peer, long nowNanos) {
         PeerLink link = links.get(peer);
-        return link != null && link.flickers(nowNanos);
+        return link != null && link.isFlapping(nowNanos);
     }
 
     /** Returns whether more than one link flickers, which suggests that this node is the cause. */
-    public boolean flickers(long nowNanos) {
-        int flickering = 0;
+    public boolean isFlapping(long nowNanos) {
+        int flapping = 0;
         for (PeerLink link : links.values()) {
-            flickering += link.flickers(nowNanos) ? 1 : 0;
+            flapping += link.isFlapping(nowNanos) ? 1 : 0;
         }
-        return flickering > 1;
+        return flapping > 1;
     }
 
     /** Returns whether this node has a quorum without the members whose links flicker. */
-    public boolean hasSteadyQuorum(Configuration configuration, long nowNanos) {
+    public boolean hasStableQuorum(Configuration configuration, long nowNanos) {
         return configuration.isQuorum(
                 configuration.all().stream()
                         .map(Member::node)
-                        .filter(node -> !flickers(node, nowNanos))
+                        .filter(node -> !isFlapping(node, nowNanos))
                         .toList());
     }
 
@@ -139,18 +139,18 @@ public final class Leases {
      * Returns whether a member is silent or its link flickers, while members with items form a
      * quorum without it. It may never catch up, so writers are not slowed for it.
      */
-    public boolean canSpare(NodeId peer, Configuration configuration, long nowNanos) {
-        return !isSteady(peer, nowNanos)
+    public boolean isDispensable(NodeId peer, Configuration configuration, long nowNanos) {
+        return !isStable(peer, nowNanos)
                 && configuration.isQuorum(
                         configuration.all().stream()
                                 .map(Member::node)
                                 .filter(node ->
-                                        configuration.mayLead(node) && isSteady(node, nowNanos))
+                                        configuration.mayLead(node) && isStable(node, nowNanos))
                                 .toList());
     }
 
-    private boolean isSteady(NodeId node, long nowNanos) {
-        return node.equals(self) || (hears(node, nowNanos) && !flickers(node, nowNanos));
+    private boolean isStable(NodeId node, long nowNanos) {
+        return node.equals(self) || (isReachable(node, nowNanos) && !isFlapping(node, nowNanos));
     }
 
     /**
@@ -163,8 +163,8 @@ public final class Leases {
     }
 
     /** The run of a node that was heard within a lease; zero where none was. */
-    public long heardIncarnation(NodeId peer, long nowNanos) {
-        return hears(peer, nowNanos) ? latestIncarnation(peer) : 0;
+    public long reachableIncarnation(NodeId peer, long nowNanos) {
+        return isReachable(peer, nowNanos) ? latestIncarnation(peer) : 0;
     }
 
     /** The latest run of a node that was heard of; zero before the first word. */
@@ -178,12 +178,12 @@ public final class Leases {
      * no lease's break for twice as long. Who leads has sent again by then what was lost before,
      * unless the link flickers: it may lose every attempt, and still keep the lease.
      */
-    boolean exchanges(NodeId peer, long peerIncarnation, long nowNanos) {
+    boolean isConnected(NodeId peer, long peerIncarnation, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null
-                && link.holdsGrant(peerIncarnation, nowNanos)
+                && link.holdsLease(peerIncarnation, nowNanos)
                 && link.leaseUnbrokenFor(2 * timing.leaseNanos(), nowNanos)
-                && !link.hasFlickeredLately(nowNanos);
+                && !link.hasFlappedRecently(nowNanos);
     }
 
     /**
@@ -191,7 +191,7 @@ public final class Leases {
      * did not for a while, though the other one may have been heard all the time: what was sent to
      * it may be lost.
      */
-    public long exchangingSinceNanos(NodeId peer) {
+    public long connectedSinceNanos(NodeId peer) {
         PeerLink link = links.get(peer);
         return link == null ? 0 : link.leaseSinceNanos();
     }
@@ -210,16 +210,16 @@ public final class Leases {
     }
 
     /** This node leads the group no more, whoever took it for the leader. */
-    void cede(GroupId group, Ballot ballot) {
-        GroupBallot ceded = new GroupBallot(group, ballot);
-        links.values().forEach(link -> link.cede(ceded));
+    void stepDown(GroupId group, Ballot ballot) {
+        GroupBallot steppedDown = new GroupBallot(group, ballot);
+        links.values().forEach(link -> link.stepDown(steppedDown));
     }
 
     /** How long it is until the next heartbeat is due, or a node that is heard counts as silent. */
     public long idleNanos(long nowNanos) {
         long idleNanos = timing.heartbeatNanos();
         for (PeerLink link : links.values()) {
-            if (!link.isOver(timing.leaseNanos(), nowNanos)) {
+            if (!link.isRetired(timing.leaseNanos(), nowNanos)) {
                 idleNanos = Math.min(idleNanos, link.idleNanos(timing.leaseNanos(), nowNanos));
             }
         }
@@ -241,7 +241,7 @@ public final class Leases {
     /** Sends the heartbeats that are due. */
     public void onTick(long nowNanos, BiConsumer<NodeId, NodeMessage> send) {
         for (PeerLink link : links.values()) {
-            if (link.heartbeatDue(nowNanos) && !link.isOver(timing.leaseNanos(), nowNanos)) {
+            if (link.heartbeatDue(nowNanos) && !link.isRetired(timing.leaseNanos(), nowNanos)) {
                 send.accept(
                         link.node, link.heartbeat(incarnation, nowNanos, timing.heartbeatNanos()));
             }
@@ -249,9 +249,9 @@ public final class Leases {
     }
 
     /** What messages between nodes mean to groups. */
-    public interface GroupNews {
+    public interface GroupListener {
         /** The leader of the group has given up the ballot. */
-        void ceded(GroupBallot group);
+        void steppedDown(GroupBallot group);
 
         /** The follower's promise for the ballot, which this node owns, no longer stands. */
         void withdrawn(NodeId follower, GroupBallot group);
@@ -263,25 +263,25 @@ public final class Leases {
             NodeMessage message,
             long nowNanos,
             BiConsumer<NodeId, NodeMessage> send,
-            GroupNews news) {
+            GroupListener listener) {
         PeerLink link = links.get(from);
         if (link == null) {
             return;
         }
         switch (message) {
             case NodeMessage.Heartbeat heartbeat -> {
-                if (link.hear(heartbeat.incarnation(), nowNanos)) {
-                    heartbeat.ceded().forEach(news::ceded);
-                    long grantUntil = nowNanos + timing.leaseNanos();
-                    send.accept(from, link.answer(heartbeat, incarnation, grantUntil));
+                if (link.onContact(heartbeat.incarnation(), nowNanos)) {
+                    heartbeat.steppedDown().forEach(listener::steppedDown);
+                    long grantedUntil = nowNanos + timing.leaseNanos();
+                    send.accept(from, link.answer(heartbeat, incarnation, grantedUntil));
                 }
             }
             case NodeMessage.HeartbeatAnswer answer -> {
                 if (answer.leaderIncarnation() == incarnation
-                        && link.hear(answer.incarnation(), nowNanos)) {
-                    answer.withdrawn().forEach(group -> news.withdrawn(from, group));
-                    link.takeAnswer(answer, timing.leaderLeaseNanos(), nowNanos);
-                    if (link.hasMoreToName(answer)) {
+                        && link.onContact(answer.incarnation(), nowNanos)) {
+                    answer.withdrawn().forEach(group -> listener.withdrawn(from, group));
+                    link.onAnswer(answer, timing.leaderLeaseNanos(), nowNanos);
+                    if (link.hasMoreToSend(answer)) {
                         send.accept(
                                 from,
                                 link.heartbeat(incarnation, nowNanos, timing.heartbeatNanos()));

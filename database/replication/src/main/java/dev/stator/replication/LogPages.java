@@ -18,8 +18,8 @@ public final class LogPages {
     private static final int PAGE_BYTES_MIN = 16;
 
     private final int pageBytes;
-    private final long sparesMax;
-    private final ArrayDeque<byte[]> spares = new ArrayDeque<>();
+    private final long freePagesMax;
+    private final ArrayDeque<byte[]> freePages = new ArrayDeque<>();
 
     /** The fewest spares that there were since the last release. */
     private int unused;
@@ -28,7 +28,7 @@ public final class LogPages {
 
     public LogPages(Limits limits, long nowNanos) {
         this.pageBytes = Math.max(PAGE_BYTES_MIN, limits.messageBytes() / PAGES_OF_A_MESSAGE);
-        this.sparesMax = limits.allLogsBytes() / pageBytes;
+        this.freePagesMax = limits.allLogsBytes() / pageBytes;
         this.releasedAtNanos = nowNanos;
     }
 
@@ -37,15 +37,15 @@ public final class LogPages {
     }
 
     /** Returns a page with arbitrary content. */
-    byte[] take() {
-        byte[] spare = spares.pollLast();
-        unused = Math.min(unused, spares.size());
-        return spare == null ? new byte[pageBytes] : spare;
+    byte[] acquire() {
+        byte[] free = freePages.pollLast();
+        unused = Math.min(unused, freePages.size());
+        return free == null ? new byte[pageBytes] : free;
     }
 
-    void giveBack(byte[] page) {
-        if (spares.size() < sparesMax) {
-            spares.addLast(page);
+    void release(byte[] page) {
+        if (freePages.size() < freePagesMax) {
+            freePages.addLast(page);
         }
     }
 
@@ -53,9 +53,9 @@ public final class LogPages {
         if (nowNanos - releasedAtNanos >= UNUSED_NANOS_MAX) {
             releasedAtNanos = nowNanos;
             for (int i = 0; i < unused; i++) {
-                spares.removeFirst();
+                freePages.removeFirst();
             }
-            unused = spares.size();
+            unused = freePages.size();
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * the next snapshot would be due when this one arrives. Nor is anything cut while this leader's is
  * the only store. Where such a log has half of its own bound, writers are slowed down: it grows by
  * a part of what is left, so it never gets there, and they never stand still. A member that the
- * group {@linkplain Leases#canSpare can spare} slows nobody, and is left behind at the bound.
+ * group {@linkplain Leases#isDispensable can spare} slows nobody, and is left behind at the bound.
  */
 final class LogRetention {
     /** In which time a log would reach its bound if it went on growing as fast as it may. */
@@ -32,19 +32,19 @@ final class LogRetention {
     private final Limits limits;
     private final Leases leases;
     private final Collection<Progress> followers;
-    private long trimLsn;
-    private boolean somebodyCatchesUp;
+    private long truncateLsn;
+    private boolean isAnyCatchingUp;
 
     /** Nobody else is there who has items: log replicas commit, and nobody may cut. */
-    private boolean storesAlone;
+    private boolean hasOnlyStore;
 
     /** Whether a snapshot is under way to a follower for which no writer is slowed. */
-    private boolean sendsSpared;
+    private boolean hasDispensableReceiver;
 
     private long updatedAtNanos;
 
     /** What the log may grow by; below zero after a large entry. */
-    private double allowedBytes;
+    private double budgetBytes;
 
     /**
      * @param followers all that the leader sends its log to, as they come and go
@@ -54,88 +54,89 @@ final class LogRetention {
         this.limits = acceptor.limits();
         this.leases = acceptor.leases();
         this.followers = followers;
-        this.trimLsn = acceptor.log().baseLsn();
+        this.truncateLsn = acceptor.log().baseLsn();
     }
 
     /** Up to where all members may cut their logs. */
-    long trimLsn() {
-        return trimLsn;
+    long truncateLsn() {
+        return truncateLsn;
     }
 
     /** Whether an entry may be added now, as far as members that catch up are concerned. */
     boolean mayGrow() {
-        return keptBytes() < limits.catchUpBytes() / 2 || allowedBytes > 0;
+        return retainedBytes() < limits.catchUpBytes() / 2 || budgetBytes > 0;
     }
 
-    /** Until it may grow by more; {@link ReplicationGroup#ASLEEP} where nobody waits for that. */
+    /** Until it may grow by more; {@link ReplicationGroup#IDLE} where nobody waits for that. */
     long idleNanos() {
-        return mayGrow() ? ReplicationGroup.ASLEEP : leases.timing().heartbeatNanos();
+        return mayGrow() ? ReplicationGroup.IDLE : leases.timing().heartbeatNanos();
     }
 
     /** An entry was added. */
-    void grown(int bytes) {
-        allowedBytes -= bytes;
+    void onAppended(int bytes) {
+        budgetBytes -= bytes;
     }
 
-    private void allow(long nowNanos) {
+    private void refillBudget(long nowNanos) {
         long elapsedNanos = Math.min(nowNanos - updatedAtNanos, SAVED_NANOS_MAX);
         updatedAtNanos = nowNanos;
         double perNano =
-                Math.max(0, limits.catchUpBytes() - keptBytes()) / (double) FULL_AFTER_NANOS;
-        allowedBytes =
-                keptBytes() < limits.catchUpBytes() / 2
+                Math.max(0, limits.catchUpBytes() - retainedBytes()) / (double) FULL_AFTER_NANOS;
+        budgetBytes =
+                retainedBytes() < limits.catchUpBytes() / 2
                         ? 0
-                        : Math.min(
-                                allowedBytes + perNano * elapsedNanos, perNano * SAVED_NANOS_MAX);
+                        : Math.min(budgetBytes + perNano * elapsedNanos, perNano * SAVED_NANOS_MAX);
     }
 
-    KeptLog keptLog() {
-        long bytes = keptBytes();
-        long forSnapshots = somebodyCatchesUp || sendsSpared ? acceptor.log().sizeBytes() : 0;
-        return bytes + forSnapshots == 0 ? KeptLog.NONE : new KeptLog(bytes, forSnapshots);
+    RetainedLog retainedLog() {
+        long bytes = retainedBytes();
+        long forSnapshots =
+                isAnyCatchingUp || hasDispensableReceiver ? acceptor.log().sizeBytes() : 0;
+        return bytes + forSnapshots == 0 ? RetainedLog.NONE : new RetainedLog(bytes, forSnapshots);
     }
 
-    private long keptBytes() {
-        return storesAlone || somebodyCatchesUp ? acceptor.log().sizeBytes() : 0;
+    private long retainedBytes() {
+        return hasOnlyStore || isAnyCatchingUp ? acceptor.log().sizeBytes() : 0;
     }
 
     /** Cuts what nobody needs, and what the log has no room for. */
     void update(long nowNanos) {
-        allow(nowNanos);
-        cut(true, nowNanos);
+        refillBudget(nowNanos);
+        truncate(true, nowNanos);
     }
 
     /** Cuts all that may go, whoever lags. */
-    void leaveBehind(long nowNanos) {
-        cut(false, nowNanos);
+    void forceTruncation(long nowNanos) {
+        truncate(false, nowNanos);
     }
 
     /**
-     * @param hasRoom whether the node has room for its logs
+     * @param hasCapacity whether the node has room for its logs
      */
-    private void cut(boolean hasRoom, long nowNanos) {
-        boolean leavesBehind = !hasRoom || acceptor.log().sizeBytes() > limits.retainedBytes();
+    private void truncate(boolean hasCapacity, long nowNanos) {
+        boolean ignoresLagging =
+                !hasCapacity || acceptor.log().sizeBytes() > limits.retainedBytes();
         long wanted = Math.min(flushedByTwo(), acceptor.committedLsn());
         long safe = wanted;
-        somebodyCatchesUp = false;
-        sendsSpared = false;
-        storesAlone = !followers.isEmpty();
+        isAnyCatchingUp = false;
+        hasDispensableReceiver = false;
+        hasOnlyStore = !followers.isEmpty();
         for (Progress follower : followers) {
-            storesAlone &=
-                    !follower.flushes()
+            hasOnlyStore &=
+                    !follower.hasStore()
                             || isAbsent(follower)
-                            || !leases.hears(follower.node, nowNanos);
+                            || !leases.isReachable(follower.node, nowNanos);
             follower.endCatchUp(safe);
             boolean catchesUp = follower.catchesUp(leases.timing().stallNanos(), nowNanos);
-            boolean isSpared =
+            boolean isDispensable =
                     catchesUp
-                            && leases.canSpare(
+                            && leases.isDispensable(
                                     follower.node, acceptor.log().configuration(), nowNanos);
-            somebodyCatchesUp |= catchesUp && !isSpared;
-            sendsSpared |= isSpared && follower.snapshotUnderWay;
-            boolean fits = hasRoom && acceptor.log().sizeBytes() < limits.catchUpBytes();
-            boolean holdsLog = catchesUp && (!isSpared || fits || follower.snapshotUnderWay);
-            if (holdsLog || !leavesBehind) {
+            isAnyCatchingUp |= catchesUp && !isDispensable;
+            hasDispensableReceiver |= isDispensable && follower.snapshotUnderWay;
+            boolean fits = hasCapacity && acceptor.log().sizeBytes() < limits.catchUpBytes();
+            boolean holdsLog = catchesUp && (!isDispensable || fits || follower.snapshotUnderWay);
+            if (holdsLog || !ignoresLagging) {
                 wanted = Math.min(wanted, follower.neededAboveLsn());
             }
             long resumedAboveLsn = follower.resumedAboveLsn(RESUME_NANOS_MAX, nowNanos);
@@ -143,12 +144,12 @@ final class LogRetention {
                 wanted = Math.min(wanted, resumedAboveLsn);
             }
         }
-        if (wanted > trimLsn) {
-            trimLsn = wanted;
+        if (wanted > truncateLsn) {
+            truncateLsn = wanted;
             for (Progress follower : followers) {
-                follower.cutTo(trimLsn);
+                follower.onTruncated(truncateLsn);
             }
-            acceptor.trimTo(trimLsn);
+            acceptor.truncateTo(truncateLsn);
         }
     }
 

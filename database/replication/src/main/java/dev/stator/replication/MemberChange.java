@@ -31,7 +31,7 @@ final class MemberChange {
     private List<Member> wanted;
 
     /** Nodes that are no members any more, until they say that they have no replica. */
-    private final Set<NodeId> dismissed = new TreeSet<>();
+    private final Set<NodeId> removed = new TreeSet<>();
 
     MemberChange(Configuration present) {
         this.wanted = present.isJoint() ? present.successors() : present.members();
@@ -62,13 +62,14 @@ final class MemberChange {
         boolean storageAnswers = false;
         for (Member member : wanted) {
             Progress follower = followers.get(member.node());
-            storageAnswers |= member.role() == Member.Role.STORAGE && !isSilent(follower, nowNanos);
+            storageAnswers |=
+                    member.role() == Member.Role.STORAGE && !isUnresponsive(follower, nowNanos);
             if (follower != null && isPromoted(member, present)) {
                 caughtUp &= follower.catchesUpWith(lastLsn, member.role() == Member.Role.STORAGE);
                 caughtUp &= follower.matchLsn >= present.lsn();
             }
         }
-        return caughtUp && storageAnswers ? present.joinedBy(wanted) : null;
+        return caughtUp && storageAnswers ? present.encodeJoint(wanted) : null;
     }
 
     /**
@@ -94,7 +95,7 @@ final class MemberChange {
             lacksItems |=
                     member.role() == Member.Role.STORAGE
                             && follower != null
-                            && !(follower.flushes() && follower.holdsGrant(nowNanos));
+                            && !(follower.hasStore() && follower.holdsLease(nowNanos));
         }
         return isNeeded && lacksItems;
     }
@@ -112,7 +113,7 @@ final class MemberChange {
         for (Member member : present.isJoint() ? present.successors() : present.members()) {
             Progress follower = followers.get(member.node()); // Null for the leader.
             boolean hasItems =
-                    follower == null || (follower.livesOnLog() && follower.flushedLsn > 0);
+                    follower == null || (follower.needsOnlyLog() && follower.flushedLsn > 0);
             long matchLsn = follower == null ? selfMatchLsn : follower.matchLsn;
             if (member.role() == Member.Role.STORAGE
                     && hasItems
@@ -128,40 +129,40 @@ final class MemberChange {
         return present.all().stream()
                 .filter(member -> member.role() == Member.Role.STORAGE)
                 .map(member -> followers.get(member.node()))
-                .allMatch(follower -> follower != null && !follower.livesOnLog());
+                .allMatch(follower -> follower != null && !follower.needsOnlyLog());
     }
 
     /**
      * The payload of a joint configuration that takes the vote from a silent member which keeps a
      * new one from being admitted; else null. Two voters stay at least, all of which answer.
      *
-     * @param patienceNanos for which the admission is waited for
+     * @param timeoutNanos for which the admission is waited for
      */
-    byte @Nullable [] withoutSilentVoter(
+    byte @Nullable [] withoutUnresponsiveVoter(
             Configuration present,
             Map<NodeId, Progress> followers,
-            long patienceNanos,
+            long timeoutNanos,
             long nowNanos) {
-        boolean isHeldUp = false;
+        boolean isBlocked = false;
         for (Member member : wanted) {
             Progress follower = followers.get(member.node());
-            isHeldUp |=
+            isBlocked |=
                     follower != null
                             && isPromoted(member, present)
-                            && follower.awaitsAdmission(patienceNanos, nowNanos);
+                            && follower.awaitsAdmission(timeoutNanos, nowNanos);
         }
-        if (!isHeldUp) {
+        if (!isBlocked) {
             return null;
         }
         List<Member> voters = present.members().stream().filter(Member::votes).toList();
-        List<Member> silent =
+        List<Member> unresponsive =
                 voters.stream()
-                        .filter(voter -> isSilent(followers.get(voter.node()), nowNanos))
+                        .filter(voter -> isUnresponsive(followers.get(voter.node()), nowNanos))
                         .toList();
-        if (silent.size() != 1 || voters.size() - 1 < VOTERS_MIN) {
+        if (unresponsive.size() != 1 || voters.size() - 1 < VOTERS_MIN) {
             return null;
         }
-        Member gone = silent.getFirst();
+        Member gone = unresponsive.getFirst();
         Member absent = new Member(gone.node(), Member.Role.ABSENT);
         List<Member> next = new ArrayList<>(present.members());
         if (wanted.contains(absent)) {
@@ -171,18 +172,18 @@ final class MemberChange {
         } else {
             return null; // One that is drained keeps its vote while the items are copied.
         }
-        return present.joinedBy(next);
+        return present.encodeJoint(next);
     }
 
     /**
      * @param follower null of the leader itself
      */
-    private static boolean isSilent(@Nullable Progress follower, long nowNanos) {
-        return follower != null && !follower.holdsGrant(nowNanos);
+    private static boolean isUnresponsive(@Nullable Progress follower, long nowNanos) {
+        return follower != null && !follower.holdsLease(nowNanos);
     }
 
     private static boolean takesEntries(@Nullable Progress follower, long nowNanos) {
-        return follower == null || (follower.holdsGrant(nowNanos) && !follower.needsSnapshot);
+        return follower == null || (follower.holdsLease(nowNanos) && !follower.needsSnapshot);
     }
 
     /** Whether a member gets a vote, or items, that it does not have yet. */
@@ -196,18 +197,18 @@ final class MemberChange {
     }
 
     /** Takes those away that are no members by this configuration, nor are to be some. */
-    void dismiss(Map<NodeId, Progress> followers, Configuration present) {
+    void removeFormerMembers(Map<NodeId, Progress> followers, Configuration present) {
         for (Progress follower : List.copyOf(followers.values())) {
             if (!present.has(follower.node) && !wants(follower.node)) {
-                dismissed.add(follower.node);
+                removed.add(follower.node);
                 followers.remove(follower.node);
                 follower.forgetMessages();
             }
         }
-        dismissed.removeAll(followers.keySet());
+        removed.removeAll(followers.keySet());
     }
 
-    Set<NodeId> dismissed() {
-        return dismissed;
+    Set<NodeId> removed() {
+        return removed;
     }
 }

@@ -17,9 +17,10 @@ public sealed interface NodeMessage {
      * @param incarnation of the sender
      * @param sequence rises by one with each heartbeat of the sender to this receiver
      * @param lastAnswerSeen the highest number of an answer that the sender has processed
-     * @param ceded groups that the sender led and leads no more; repeated until answered
+     * @param steppedDown groups that the sender led and leads no more; repeated until answered
      */
-    record Heartbeat(long incarnation, long sequence, long lastAnswerSeen, List<GroupBallot> ceded)
+    record Heartbeat(
+            long incarnation, long sequence, long lastAnswerSeen, List<GroupBallot> steppedDown)
             implements NodeMessage {}
 
     /**

@@ -16,7 +16,7 @@ final class PeerLink {
     static final int GROUPS_PER_MESSAGE_MAX = 256;
 
     /** A run of a node answers fewer heartbeats than this power of two. */
-    private static final int ANSWERS_PER_RUN_BITS = 40;
+    private static final int ANSWER_NUMBER_BITS = 40;
 
     /** Heartbeats whose sending time is remembered; an older answer renews nothing. */
     private static final int HEARTBEATS_REMEMBERED = 64;
@@ -25,13 +25,13 @@ final class PeerLink {
     static final int MISSED_MAX = 5;
 
     /** With more answers under way, they arrive when the lease that they grant has ended. */
-    private static final int UNDER_WAY_MAX = 3;
+    private static final int ANSWERS_IN_FLIGHT_MAX = 3;
 
     /** It stays so until its grant has ended and others are elected, even if its links flicker. */
-    static final int DEAF_HEARTBEATS_MIN = 10;
+    static final int ONE_WAY_HEARTBEATS_MIN = 10;
 
     /** A link flickers while it has broken twice within this time. */
-    static final long FLICKER_NANOS = 10_000_000_000L;
+    static final long FLAP_NANOS = 10_000_000_000L;
 
     /** An answer that so many later heartbeats have left before shows a stall of about a lease. */
     static final int STALLED_HEARTBEATS = 5;
@@ -42,13 +42,13 @@ final class PeerLink {
     long inFlightBytes;
 
     /** The cluster has the node no more. */
-    private boolean former;
+    private boolean isRemoved;
 
     /** The latest incarnation heard of; zero before the first word. */
     private long peerIncarnation;
 
-    private long lastHeardNanos;
-    private boolean heard;
+    private long lastContactNanos;
+    private boolean hasContact;
 
     private long nextSequence = 1;
     private final long[] sentAtNanos = new long[HEARTBEATS_REMEMBERED];
@@ -64,7 +64,7 @@ final class PeerLink {
     private long answerSeenByPeer;
 
     private boolean isAnsweredSinceHeartbeat;
-    private long deafUntilSequence;
+    private long oneWayUntilSequence;
 
     /** Whether the peer's present run has answered. What was sent before its start is no loss. */
     private boolean hasAnswered;
@@ -95,7 +95,7 @@ final class PeerLink {
      * Until when our grant to the peer binds us, on our clock; meaningful only where {@link
      * #granted}.
      */
-    private long grantUntilNanos;
+    private long grantedUntilNanos;
 
     private boolean granted;
 
@@ -103,7 +103,7 @@ final class PeerLink {
      * Groups that we led and lead no more, with the sequence that first told the peer; zero: not
      * told yet.
      */
-    private final Map<GroupBallot, Long> ceded = new LinkedHashMap<>();
+    private final Map<GroupBallot, Long> steppedDown = new LinkedHashMap<>();
 
     /** Groups whose promise to the peer no longer stands, likewise, by the number of the answer. */
     private final Map<GroupBallot, Long> withdrawn = new LinkedHashMap<>();
@@ -115,7 +115,7 @@ final class PeerLink {
      */
     PeerLink(NodeId node, long incarnation) {
         this.node = node;
-        this.nextAnswerNumber = (incarnation << ANSWERS_PER_RUN_BITS) + 1;
+        this.nextAnswerNumber = (incarnation << ANSWER_NUMBER_BITS) + 1;
     }
 
     long peerIncarnation() {
@@ -125,7 +125,7 @@ final class PeerLink {
     /**
      * @return false where the message comes from an earlier run of the peer and is to be ignored
      */
-    boolean hear(long incarnation, long nowNanos) {
+    boolean onContact(long incarnation, long nowNanos) {
         if (incarnation < peerIncarnation) {
             return false;
         }
@@ -135,48 +135,48 @@ final class PeerLink {
             nextHeartbeatAtNanos = Long.MIN_VALUE; // A leader may need its grant.
             lastAnswerSeen = 0;
             missed = 0;
-            deafUntilSequence = 0;
+            oneWayUntilSequence = 0;
             hasAnswered = false;
             // What was withdrawn stays: this very run may have led in it, its Accept came first.
         }
-        heard = true;
-        lastHeardNanos = nowNanos;
+        hasContact = true;
+        lastContactNanos = nowNanos;
         return true;
     }
 
-    boolean heardWithin(long nanos, long nowNanos) {
-        return heard && nowNanos - lastHeardNanos < nanos;
+    boolean hasContactWithin(long nanos, long nowNanos) {
+        return hasContact && nowNanos - lastContactNanos < nanos;
     }
 
     /** Returns whether the peer is heard, and is not deaf. */
-    boolean isUp(long silenceNanos, long nowNanos) {
-        return heardWithin(silenceNanos, nowNanos) && !isDeaf();
+    boolean isUp(long timeoutNanos, long nowNanos) {
+        return hasContactWithin(timeoutNanos, nowNanos) && !isOneWay();
     }
 
-    private boolean isDeaf() {
-        return missed > MISSED_MAX || nextSequence <= deafUntilSequence;
+    private boolean isOneWay() {
+        return missed > MISSED_MAX || nextSequence <= oneWayUntilSequence;
     }
 
-    boolean flickers(long nowNanos) {
-        return breaks == 2 && nowNanos - earlierBreakNanos < FLICKER_NANOS;
+    boolean isFlapping(long nowNanos) {
+        return breaks == 2 && nowNanos - earlierBreakNanos < FLAP_NANOS;
     }
 
     /** Stays true for 10 s after the last break, by when a leader has asked a member again. */
-    boolean hasFlickeredLately(long nowNanos) {
-        return flickers(lastBreakNanos) && nowNanos - lastBreakNanos < FLICKER_NANOS;
+    boolean hasFlappedRecently(long nowNanos) {
+        return isFlapping(lastBreakNanos) && nowNanos - lastBreakNanos < FLAP_NANOS;
     }
 
     /** Whether the cluster has the node, from now on. */
-    void become(boolean member) {
-        former = !member;
-        if (former) {
-            ceded.clear();
+    void setListed(boolean isListed) {
+        isRemoved = !isListed;
+        if (isRemoved) {
+            steppedDown.clear();
         }
     }
 
     /** Whether the cluster has the node no more, and it is silent: nothing is sent to it. */
-    boolean isOver(long silenceNanos, long nowNanos) {
-        return former && !heardWithin(silenceNanos, nowNanos);
+    boolean isRetired(long timeoutNanos, long nowNanos) {
+        return isRemoved && !hasContactWithin(timeoutNanos, nowNanos);
     }
 
     /** Returns whether a heartbeat before the latest one still lacks its answer. */
@@ -189,13 +189,13 @@ final class PeerLink {
     }
 
     /** Until the next heartbeat is due, or the peer was heard no more for so long. */
-    long idleNanos(long silenceNanos, long nowNanos) {
+    long idleNanos(long timeoutNanos, long nowNanos) {
         if (heartbeatDue(nowNanos)) {
             return 0;
         }
         long toHeartbeat = nextHeartbeatAtNanos - nowNanos;
-        return heardWithin(silenceNanos, nowNanos)
-                ? Math.min(toHeartbeat, lastHeardNanos + silenceNanos - nowNanos)
+        return hasContactWithin(timeoutNanos, nowNanos)
+                ? Math.min(toHeartbeat, lastContactNanos + timeoutNanos - nowNanos)
                 : toHeartbeat;
     }
 
@@ -208,16 +208,16 @@ final class PeerLink {
         nextHeartbeatAtNanos = nowNanos + everyNanos - Math.floorMod(nowNanos, everyNanos);
         long sequence = nextSequence++;
         if (isAnsweredSinceHeartbeat && ++missed == MISSED_MAX + 1) {
-            deafUntilSequence = sequence + DEAF_HEARTBEATS_MIN;
+            oneWayUntilSequence = sequence + ONE_WAY_HEARTBEATS_MIN;
         }
         isAnsweredSinceHeartbeat = false;
         sentAtNanos[(int) (sequence % HEARTBEATS_REMEMBERED)] = nowNanos;
         return new NodeMessage.Heartbeat(
-                incarnation, sequence, lastAnswerSeen, take(ceded, sequence));
+                incarnation, sequence, lastAnswerSeen, nextToSend(steppedDown, sequence));
     }
 
     /** Names up to the bound of groups, and notes when each was named first. */
-    private static List<GroupBallot> take(Map<GroupBallot, Long> groups, long sequence) {
+    private static List<GroupBallot> nextToSend(Map<GroupBallot, Long> groups, long sequence) {
         if (groups.isEmpty()) {
             return List.of();
         }
@@ -234,7 +234,7 @@ final class PeerLink {
         return taken;
     }
 
-    private static void drop(Map<GroupBallot, Long> groups, long upToSequence) {
+    private static void dropAcknowledged(Map<GroupBallot, Long> groups, long upToSequence) {
         Iterator<Long> sequences = groups.values().iterator();
         while (sequences.hasNext()) {
             long sequence = sequences.next();
@@ -245,9 +245,9 @@ final class PeerLink {
         }
     }
 
-    void cede(GroupBallot group) {
-        if (!former) {
-            ceded.putIfAbsent(group, 0L);
+    void stepDown(GroupBallot group) {
+        if (!isRemoved) {
+            steppedDown.putIfAbsent(group, 0L);
         }
     }
 
@@ -262,18 +262,18 @@ final class PeerLink {
      * from electing another leader.
      */
     NodeMessage.HeartbeatAnswer answer(
-            NodeMessage.Heartbeat heartbeat, long incarnation, long grantUntil) {
-        drop(withdrawn, heartbeat.lastAnswerSeen());
+            NodeMessage.Heartbeat heartbeat, long incarnation, long grantedUntil) {
+        dropAcknowledged(withdrawn, heartbeat.lastAnswerSeen());
         isAnsweredSinceHeartbeat = true;
         if (heartbeat.lastAnswerSeen() > answerSeenByPeer) {
             answerSeenByPeer = heartbeat.lastAnswerSeen();
-            missed = nextAnswerNumber - 1 - answerSeenByPeer <= UNDER_WAY_MAX ? 0 : missed;
+            missed = nextAnswerNumber - 1 - answerSeenByPeer <= ANSWERS_IN_FLIGHT_MAX ? 0 : missed;
         }
         long number = nextAnswerNumber++;
-        boolean renews = withdrawn.size() <= GROUPS_PER_MESSAGE_MAX && !isDeaf();
-        if (renews && (!granted || grantUntil - grantUntilNanos > 0)) {
+        boolean renews = withdrawn.size() <= GROUPS_PER_MESSAGE_MAX && !isOneWay();
+        if (renews && (!granted || grantedUntil - grantedUntilNanos > 0)) {
             granted = true;
-            grantUntilNanos = grantUntil;
+            grantedUntilNanos = grantedUntil;
         }
         return new NodeMessage.HeartbeatAnswer(
                 incarnation,
@@ -281,15 +281,15 @@ final class PeerLink {
                 heartbeat.sequence(),
                 number,
                 renews,
-                take(withdrawn, number));
+                nextToSend(withdrawn, number));
     }
 
     /**
      * Takes the peer's answer to one of our heartbeats; what it withdraws has been acted on before.
      */
-    void takeAnswer(NodeMessage.HeartbeatAnswer answer, long leaderLeaseNanos, long nowNanos) {
+    void onAnswer(NodeMessage.HeartbeatAnswer answer, long leaderLeaseNanos, long nowNanos) {
         long sequence = answer.sequence();
-        drop(ceded, sequence);
+        dropAcknowledged(steppedDown, sequence);
         if (sequence > answeredSequence) {
             countBreak(sequence, nowNanos);
             answeredSequence = sequence;
@@ -326,15 +326,14 @@ final class PeerLink {
      * Returns whether the next heartbeat should follow an answer at once, because either side has
      * more groups to name than a message takes. Only the latest heartbeat has such a successor.
      */
-    boolean hasMoreToName(NodeMessage.HeartbeatAnswer answer) {
-        boolean isCutShort =
-                !answer.renews() && answer.withdrawn().size() == GROUPS_PER_MESSAGE_MAX;
+    boolean hasMoreToSend(NodeMessage.HeartbeatAnswer answer) {
+        boolean isPartial = !answer.renews() && answer.withdrawn().size() == GROUPS_PER_MESSAGE_MAX;
         return answer.sequence() == nextSequence - 1
-                && (isCutShort || ceded.size() > GROUPS_PER_MESSAGE_MAX);
+                && (isPartial || steppedDown.size() > GROUPS_PER_MESSAGE_MAX);
     }
 
     /** Whether this node holds the grant of the given run of the peer; zero is none. */
-    boolean holdsGrant(long incarnation, long nowNanos) {
+    boolean holdsLease(long incarnation, long nowNanos) {
         return incarnation != 0
                 && peerIncarnation == incarnation
                 && leaseHeld
@@ -364,6 +363,6 @@ final class PeerLink {
     }
 
     boolean grants(long nowNanos) {
-        return granted && grantUntilNanos - nowNanos > 0;
+        return granted && grantedUntilNanos - nowNanos > 0;
     }
 }

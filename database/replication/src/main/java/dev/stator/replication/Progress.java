@@ -31,7 +31,7 @@ final class Progress {
     private long logStartLsn;
 
     /** The run of the member that counts this group into its grant; zero where none does. */
-    long grantIncarnation;
+    long leaseIncarnation;
 
     /**
      * The latest run of the member that has withdrawn its grant for this ballot, or zero: that run
@@ -64,7 +64,7 @@ final class Progress {
     long snapshotOfferedNanos;
 
     /** The member's log was lost, and it is to be taken back; null where it has one. */
-    private @Nullable Return returning;
+    private @Nullable ReadmissionRequest readmission;
 
     /** A snapshot is being sent to the member. */
     boolean snapshotUnderWay;
@@ -78,7 +78,7 @@ final class Progress {
     /** When a snapshot was last seen under way; before that, when this leader first looked. */
     private long resumableSinceNanos;
 
-    private boolean wasLookedAt;
+    private boolean wasChecked;
 
     /**
      * What a member that catches up had when that was last looked at, and since when. The LSN is
@@ -89,10 +89,10 @@ final class Progress {
     private long caughtUpAtNanos;
 
     /** Up to where the log was cut, as far as this leader did it. */
-    private long cutLsn;
+    private long truncatedLsn;
 
     long sentCommittedLsn;
-    long sentTrimLsn;
+    long sentTruncateLsn;
 
     /** Entries on their way to the member's disk. */
     private record InFlight(long lastLsn, long bytes) {}
@@ -102,48 +102,48 @@ final class Progress {
     long lastSentNanos;
 
     /** How often the member was asked since it last said something new. */
-    int askedInVain;
+    int unansweredProbes;
 
     /**
      * A member that comes back without its log.
      *
      * @param incarnation of the member
-     * @param askedNanos when it first asked
+     * @param requestedNanos when it first asked
      * @param lsn that its snapshot must reach; zero while nobody has confirmed this leader since
      */
-    record Return(long incarnation, long askedNanos, long lsn) {}
+    record ReadmissionRequest(long incarnation, long requestedNanos, long lsn) {}
 
     /**
      * From here on a confirmation is of a member that knows itself to be one: only such a one
      * brings a grant that counts. Another one may yet hear that it was removed, and forget what it
      * granted.
      */
-    long grantsFromLsn;
+    long leaseFromLsn;
 
     /** What a member to be is to have before it is one; zero before it was looked at. */
     private long goalLsn;
 
-    Progress(NodeId node, PeerLink link, long nextLsn, long grantsFromLsn) {
+    Progress(NodeId node, PeerLink link, long nextLsn, long leaseFromLsn) {
         this.node = node;
         this.link = link;
         this.nextLsn = nextLsn;
-        this.grantsFromLsn = grantsFromLsn;
+        this.leaseFromLsn = leaseFromLsn;
         this.probing = true;
     }
 
     /** Whether the member counts this group into a grant that still runs. */
-    boolean holdsGrant(long nowNanos) {
-        return link.holdsGrant(grantIncarnation, nowNanos);
+    boolean holdsLease(long nowNanos) {
+        return link.holdsLease(leaseIncarnation, nowNanos);
     }
 
     /** Whether the member has items, and flushes what follows. */
-    boolean flushes() {
-        return storesItems && !lacksItems && !needsSnapshot && returning == null;
+    boolean hasStore() {
+        return storesItems && !lacksItems && !needsSnapshot && readmission == null;
     }
 
     /** Whether the log is all that the member needs, from where it is. */
-    boolean livesOnLog() {
-        return flushes() && !snapshotUnderWay;
+    boolean needsOnlyLog() {
+        return hasStore() && !snapshotUnderWay;
     }
 
     /** The member is told to go on as a log replica, and gives up items that end below an LSN. */
@@ -158,7 +158,7 @@ final class Progress {
      * Returns the LSN of a flush that the member reports, or zero if it may give up these items.
      * Its report may have crossed the start of its log.
      */
-    long keptOf(long reportedLsn) {
+    long validFlushedLsn(long reportedLsn) {
         return reportedLsn < logStartLsn ? 0 : reportedLsn;
     }
 
@@ -166,29 +166,29 @@ final class Progress {
      * A report of no items cancels the earlier ones, since the member's Unfilled may be lost. Only
      * the last report of a log replica counts, since it does not ask for items it loses.
      */
-    void reportsFlushed(long lsn) {
-        long keptLsn = keptOf(lsn);
-        flushedLsn = storesItems && keptLsn > 0 ? Math.max(flushedLsn, keptLsn) : keptLsn;
+    void onFlushReport(long lsn) {
+        long validLsn = validFlushedLsn(lsn);
+        flushedLsn = storesItems && validLsn > 0 ? Math.max(flushedLsn, validLsn) : validLsn;
     }
 
     /** Whether the member says more than it has said before. */
-    boolean isNews(GroupMessage.Accepted accepted) {
+    boolean showsProgress(GroupMessage.Accepted accepted) {
         return accepted.lsn() > matchLsn
                 || accepted.committedLsn() > committedLsn
-                || keptOf(accepted.flushedLsn()) > flushedLsn
-                || accepted.grantIncarnation() != grantIncarnation;
+                || validFlushedLsn(accepted.flushedLsn()) > flushedLsn
+                || accepted.leaseIncarnation() != leaseIncarnation;
     }
 
     /**
      * Whether what was sent last may have come before the member heard this node: then the member
      * does not count on it, and takes nothing for news of the present.
      */
-    boolean heardTooLittle(long nowNanos) {
-        return holdsGrant(nowNanos) && link.leaseBeganAfter(lastSentNanos);
+    boolean needsFreshUpdate(long nowNanos) {
+        return holdsLease(nowNanos) && link.leaseBeganAfter(lastSentNanos);
     }
 
     /** Whether messages go both ways again, and the member was not asked since. */
-    boolean exchangesAnew() {
+    boolean hasReconnected() {
         return link.leaseBeganAfter(lastSentNanos);
     }
 
@@ -200,7 +200,7 @@ final class Progress {
      */
     boolean catchesUpWith(long lastLsn, boolean needsItems) {
         boolean caughtUp =
-                returning == null
+                readmission == null
                         && goalLsn != 0
                         && matchLsn >= goalLsn
                         && (!needsItems || flushedLsn > 0);
@@ -213,64 +213,64 @@ final class Progress {
      * replica that is no more, as this one was no member then.
      */
     void becomesMember(long lsn) {
-        grantsFromLsn = lsn;
-        grantIncarnation = 0;
+        leaseFromLsn = lsn;
+        leaseIncarnation = 0;
         goalLsn = 0;
     }
 
-    @Nullable Return returning() {
-        return returning;
+    @Nullable ReadmissionRequest readmission() {
+        return readmission;
     }
 
     /** Nothing of what the member had counts any more, nor does what is still on its way. */
     void loseLog(long incarnation, long nowNanos) {
-        returning = new Return(incarnation, nowNanos, 0);
+        readmission = new ReadmissionRequest(incarnation, nowNanos, 0);
         matchLsn = 0;
         committedLsn = 0;
         flushedLsn = 0;
-        grantIncarnation = 0;
+        leaseIncarnation = 0;
         needsSnapshot = false;
         snapshotLsn = NONE;
     }
 
     /** Whether the member has asked to be taken back so long ago, and is not. */
     boolean awaitsAdmission(long forNanos, long nowNanos) {
-        return returning != null
-                && returning.lsn() == 0
-                && nowNanos - returning.askedNanos() >= forNanos;
+        return readmission != null
+                && readmission.lsn() == 0
+                && nowNanos - readmission.requestedNanos() >= forNanos;
     }
 
-    void readmitFrom(Return asked, long lsn) {
-        returning = new Return(asked.incarnation(), asked.askedNanos(), lsn);
+    void readmitFrom(ReadmissionRequest request, long lsn) {
+        readmission = new ReadmissionRequest(request.incarnation(), request.requestedNanos(), lsn);
     }
 
     /**
      * Whether an answer is of the log that the member has now: one that was lost is back with the
      * first grant of the run that asked.
      */
-    boolean isOfPresentLog(GroupMessage.Accepted accepted) {
-        if (returning != null && accepted.grantIncarnation() >= returning.incarnation()) {
-            returning = null;
+    boolean isFromCurrentLog(GroupMessage.Accepted accepted) {
+        if (readmission != null && accepted.leaseIncarnation() >= readmission.incarnation()) {
+            readmission = null;
         }
-        return returning == null;
+        return readmission == null;
     }
 
     /**
      * Whether the member has confirmed, since then, that it follows this leader and nobody else.
      */
     boolean hasGrantedSince(long sinceNanos, long leaderLeaseNanos) {
-        return grantIncarnation != 0
-                && link.hasGrantedSince(sinceNanos, grantIncarnation, leaderLeaseNanos);
+        return leaseIncarnation != 0
+                && link.hasGrantedSince(sinceNanos, leaseIncarnation, leaderLeaseNanos);
     }
 
     /** Whether the member, on its way back, says that it has the snapshot that it needed. */
-    boolean isRefilled(GroupMessage.Accepted accepted) {
-        return returning != null && returning.lsn() != 0 && accepted.lsn() >= returning.lsn();
+    boolean isRebuilt(GroupMessage.Accepted accepted) {
+        return readmission != null && readmission.lsn() != 0 && accepted.lsn() >= readmission.lsn();
     }
 
     void snapshotBegins(long lsn) {
         snapshotUnderWay = true;
-        snapshotLsn = Math.max(lsn, cutLsn);
+        snapshotLsn = Math.max(lsn, truncatedLsn);
         resumeLsn = snapshotLsn;
         caughtUpLsn = NONE;
     }
@@ -279,35 +279,35 @@ final class Progress {
      * Whether the member gets a snapshot, or what has happened since: one that has taken nothing
      * for a while does not.
      */
-    boolean catchesUp(long patienceNanos, long nowNanos) {
+    boolean catchesUp(long timeoutNanos, long nowNanos) {
         if (snapshotUnderWay || matchLsn > caughtUpLsn) {
             caughtUpLsn = matchLsn;
             caughtUpAtNanos = nowNanos;
         }
         return snapshotLsn != NONE
                 && neededAboveLsn() != Long.MAX_VALUE
-                && nowNanos - caughtUpAtNanos < patienceNanos;
+                && nowNanos - caughtUpAtNanos < timeoutNanos;
     }
 
     /** Above which LSN the member needs the log; of no use to it is one that was cut past that. */
     long neededAboveLsn() {
         // While it takes a snapshot the member has the log above that, and no items below.
         long needed = snapshotUnderWay ? snapshotLsn : Math.max(snapshotLsn, matchLsn);
-        return needed < cutLsn ? Long.MAX_VALUE : needed;
+        return needed < truncatedLsn ? Long.MAX_VALUE : needed;
     }
 
     /**
      * Above which LSN the log lets a snapshot go on that was broken off a while ago at most. Of one
      * that an earlier leader has sent nothing is known, so all of the log may be needed.
      */
-    long resumedAboveLsn(long patienceNanos, long nowNanos) {
-        if (snapshotUnderWay || !wasLookedAt) {
-            wasLookedAt = true;
+    long resumedAboveLsn(long timeoutNanos, long nowNanos) {
+        if (snapshotUnderWay || !wasChecked) {
+            wasChecked = true;
             resumableSinceNanos = nowNanos;
         }
-        long needed = resumeLsn == NONE ? cutLsn : resumeLsn;
-        boolean waits = storesItems && !flushes() && nowNanos - resumableSinceNanos < patienceNanos;
-        return waits && needed >= cutLsn ? needed : Long.MAX_VALUE;
+        long needed = resumeLsn == NONE ? truncatedLsn : resumeLsn;
+        boolean waits = storesItems && !hasStore() && nowNanos - resumableSinceNanos < timeoutNanos;
+        return waits && needed >= truncatedLsn ? needed : Long.MAX_VALUE;
     }
 
     /** Once it has all that the log would be cut to without it, the member is like any other. */
@@ -317,8 +317,8 @@ final class Progress {
         }
     }
 
-    void cutTo(long lsn) {
-        cutLsn = lsn;
+    void onTruncated(long lsn) {
+        truncatedLsn = lsn;
     }
 
     void rewindTo(long lsn) {
@@ -339,8 +339,8 @@ final class Progress {
     }
 
     /** The member is asked what it holds: a refusal from now on may be of what was sent again. */
-    void asked() {
-        askedInVain++;
+    void onProbe() {
+        unansweredProbes++;
         resentFromLsn = NONE;
     }
 
@@ -348,7 +348,7 @@ final class Progress {
      * Whether another message with entries may leave. While the window to the member's node is
      * full, a group has one short message on its way: so none waits for another one.
      */
-    boolean mayBeSent(Limits limits) {
+    boolean maySend(Limits limits) {
         return inFlight.size() < (probing || isWindowFull(limits) ? 1 : limits.messagesInFlight());
     }
 

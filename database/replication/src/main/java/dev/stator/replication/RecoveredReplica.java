@@ -12,8 +12,8 @@ public final class RecoveredReplica {
     private ReplicaLog log = new ReplicaLog(0, Ballot.NONE, List.of());
     private boolean hadLogReplica;
 
-    /** The ballots of what {@link #cutTo} has cut, each by the LSN from which it holds. */
-    private final NavigableMap<Long, Ballot> cutBallots = new TreeMap<>();
+    /** The ballots of what {@link #truncateToSize} has cut, each by the LSN from which it holds. */
+    private final NavigableMap<Long, Ballot> truncatedBallots = new TreeMap<>();
 
     /** A replica that has never promised or accepted anything. */
     public RecoveredReplica() {}
@@ -34,7 +34,7 @@ public final class RecoveredReplica {
                             List<LogEntry> entries) -> {
                 promised = ballot;
                 log = new ReplicaLog(baseLsn, baseBallot, List.of());
-                cutBallots.clear();
+                truncatedBallots.clear();
                 entries.forEach(this::append);
             }
         }
@@ -51,29 +51,29 @@ public final class RecoveredReplica {
 
     /** A later record may replace entries that were cut before it was read. */
     private void truncateFrom(long lsn) {
-        var before = lsn > log.baseLsn() ? null : cutBallots.floorEntry(lsn - 1);
+        var before = lsn > log.baseLsn() ? null : truncatedBallots.floorEntry(lsn - 1);
         if (before == null) {
             log.truncateFrom(lsn);
         } else {
             log.restartAt(lsn - 1, before.getValue());
-            cutBallots.tailMap(lsn, true).clear();
+            truncatedBallots.tailMap(lsn, true).clear();
         }
     }
 
     /** Cuts the oldest entries until so many bytes are left, or until one may not go. */
-    public void cutTo(long keptBytes, Predicate<LogEntry> mayGo) {
+    public void truncateToSize(long keptBytes, Predicate<LogEntry> mayDrop) {
         long lsn = log.baseLsn();
         Ballot ballot = log.baseBallot();
-        cutBallots.putIfAbsent(lsn, ballot);
-        for (long left = log.sizeBytes(); left > keptBytes && mayGo.test(log.entry(lsn + 1)); ) {
+        truncatedBallots.putIfAbsent(lsn, ballot);
+        for (long left = log.sizeBytes(); left > keptBytes && mayDrop.test(log.entry(lsn + 1)); ) {
             LogEntry entry = log.entry(++lsn);
             left -= entry.sizeBytes();
             if (!entry.ballot().equals(ballot)) {
                 ballot = entry.ballot();
-                cutBallots.put(lsn, ballot);
+                truncatedBallots.put(lsn, ballot);
             }
         }
-        log.trimTo(lsn);
+        log.truncateTo(lsn);
     }
 
     public long sizeBytes() {

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
  * has no holes.
  *
  * <p>An entry stays until the stores have flushed, which takes several young collections. So the
- * older committed entries are {@linkplain #pack packed}, and only the rest are objects.
+ * older committed entries are {@linkplain #moveToPages packed}, and only the rest are objects.
  */
 final class ReplicaLog {
     /** A log packs once its objects would fill so many pages: a short one would waste its pages. */
-    private static final int PAGES_PACKED_AT_ONCE = 4;
+    private static final int PAGES_AT_ONCE_MIN = 4;
 
     private long baseLsn;
     private Ballot baseBallot;
     private long sizeBytes;
 
     /** The entries from the base on, or null if none is packed. */
-    private @Nullable PackedEntries packed;
+    private @Nullable PagedEntries paged;
 
     /** The entries above the packed ones. */
     private final ArrayList<LogEntry> entries = new ArrayList<>();
 
     /** The sum of their sizes. */
-    private long unpackedBytes;
+    private long unpagedBytes;
 
     /** In force at the base. */
     private Configuration baseConfiguration = Configuration.first(List.of());
@@ -53,11 +53,11 @@ final class ReplicaLog {
     }
 
     long lastLsn() {
-        return packedLsn() + entries.size();
+        return pagedLsn() + entries.size();
     }
 
-    private long packedLsn() {
-        return packed == null ? baseLsn : packed.lastLsn();
+    private long pagedLsn() {
+        return paged == null ? baseLsn : paged.lastLsn();
     }
 
     Ballot lastBallot() {
@@ -83,7 +83,7 @@ final class ReplicaLog {
     }
 
     /** What was in force at the base, or at a later entry of this log. */
-    void beginWith(Configuration configuration) {
+    void setBaseConfiguration(Configuration configuration) {
         baseConfiguration = configuration;
     }
 
@@ -93,15 +93,15 @@ final class ReplicaLog {
 
     LogEntry entry(long lsn) {
         Invariants.check(holds(lsn), "no such entry in the log", lsn, baseLsn);
-        return packed != null && lsn <= packed.lastLsn()
-                ? packed.get(lsn)
-                : entries.get((int) (lsn - packedLsn() - 1));
+        return paged != null && lsn <= paged.lastLsn()
+                ? paged.get(lsn)
+                : entries.get((int) (lsn - pagedLsn() - 1));
     }
 
     /** The ballot of an entry that is held, or of the base. */
     Ballot ballotAt(long lsn) {
-        if (packed != null && lsn > baseLsn && lsn <= packed.lastLsn()) {
-            return packed.ballotAt(lsn);
+        if (paged != null && lsn > baseLsn && lsn <= paged.lastLsn()) {
+            return paged.ballotAt(lsn);
         }
         return lsn == baseLsn ? baseBallot : entry(lsn).ballot();
     }
@@ -116,38 +116,37 @@ final class ReplicaLog {
                 lastBallot());
         entries.add(entry);
         sizeBytes += entry.sizeBytes();
-        unpackedBytes += entry.sizeBytes();
+        unpagedBytes += entry.sizeBytes();
         if (entry.kind() == LogEntry.Kind.CONFIGURATION) {
             configurations.add(Configuration.of(entry));
         }
     }
 
     /** Packs the entries up to an LSN, which are never truncated, if that is worth it. */
-    void pack(long toLsn, LogPages pages) {
-        if (unpackedBytes < (long) PAGES_PACKED_AT_ONCE * pages.pageBytes()
-                || toLsn <= packedLsn()) {
+    void moveToPages(long toLsn, LogPages pages) {
+        if (unpagedBytes < (long) PAGES_AT_ONCE_MIN * pages.pageBytes() || toLsn <= pagedLsn()) {
             return;
         }
-        if (packed == null) {
-            packed = new PackedEntries(pages, baseLsn + 1);
+        if (paged == null) {
+            paged = new PagedEntries(pages, baseLsn + 1);
         }
-        List<LogEntry> moved = entries.subList(0, (int) (toLsn - packedLsn()));
-        moved.forEach(packed::add);
-        unpackedBytes -= LogEntry.sizeBytes(moved);
+        List<LogEntry> moved = entries.subList(0, (int) (toLsn - pagedLsn()));
+        moved.forEach(paged::add);
+        unpagedBytes -= LogEntry.sizeBytes(moved);
         moved.clear();
     }
 
     /** Removes the entries from {@code lsn} on. */
     void truncateFrom(long lsn) {
         Invariants.check(
-                lsn > packedLsn(),
+                lsn > pagedLsn(),
                 "a log is truncated only above its base and what is packed",
                 lsn,
-                packedLsn());
+                pagedLsn());
         while (lastLsn() >= lsn) {
             int bytes = entries.removeLast().sizeBytes();
             sizeBytes -= bytes;
-            unpackedBytes -= bytes;
+            unpagedBytes -= bytes;
         }
         while (!configurations.isEmpty() && configurations.getLast().lsn() >= lsn) {
             configurations.removeLast();
@@ -155,16 +154,16 @@ final class ReplicaLog {
     }
 
     /** Removes the entries up to and including {@code lsn}. */
-    void trimTo(long lsn) {
+    void truncateTo(long lsn) {
         if (lsn <= baseLsn) {
             return;
         }
         Ballot ballot = ballotAt(lsn);
-        List<LogEntry> cut = entries.subList(0, (int) Math.max(0, lsn - packedLsn()));
-        long bytes = LogEntry.sizeBytes(cut);
-        cut.clear();
-        unpackedBytes -= bytes;
-        sizeBytes -= bytes + trimPacked(lsn);
+        List<LogEntry> dropped = entries.subList(0, (int) Math.max(0, lsn - pagedLsn()));
+        long bytes = LogEntry.sizeBytes(dropped);
+        dropped.clear();
+        unpagedBytes -= bytes;
+        sizeBytes -= bytes + truncatePaged(lsn);
         baseLsn = lsn;
         baseBallot = ballot;
         while (!configurations.isEmpty() && configurations.getFirst().lsn() <= lsn) {
@@ -173,14 +172,14 @@ final class ReplicaLog {
     }
 
     /** Returns the size of the packed entries up to an LSN, and removes them. */
-    private long trimPacked(long lsn) {
-        if (packed == null) {
+    private long truncatePaged(long lsn) {
+        if (paged == null) {
             return 0;
         }
-        long lastLsn = packed.lastLsn();
-        long bytes = packed.trimTo(Math.min(lsn, lastLsn));
+        long lastLsn = paged.lastLsn();
+        long bytes = paged.truncateTo(Math.min(lsn, lastLsn));
         if (lsn >= lastLsn) {
-            packed = null;
+            paged = null;
         }
         return bytes;
     }
@@ -189,10 +188,10 @@ final class ReplicaLog {
      * Forgets all entries: the log now begins above the given entry, whose effects came otherwise.
      */
     void restartAt(long lsn, Ballot ballot) {
-        trimPacked(lastLsn());
+        truncatePaged(lastLsn());
         entries.clear();
         configurations.clear();
-        unpackedBytes = 0;
+        unpagedBytes = 0;
         sizeBytes = 0;
         baseLsn = lsn;
         baseBallot = ballot;

@@ -44,10 +44,10 @@ public final class ReplicationGroup {
     /**
      * Of {@link #onTick}: nothing will happen before the next message, or the next news of nodes.
      */
-    public static final long ASLEEP = Long.MAX_VALUE;
+    public static final long IDLE = Long.MAX_VALUE;
 
     /** Of {@link #onTick}: the same, until a campaign may begin. */
-    public static final long AWAITS_TURN = ASLEEP - 1;
+    public static final long AWAITS_TURN = IDLE - 1;
 
     /** The log that one checkpoint may hold. */
     private static final long CHECKPOINT_BYTES_MAX = 24L << 20;
@@ -57,11 +57,11 @@ public final class ReplicationGroup {
     private final GroupPort port;
     private final Acceptor acceptor;
 
-    private @Nullable Campaign campaign;
+    private @Nullable Election election;
     private @Nullable Leadership leadership;
 
-    private final CampaignPlan plan;
-    private final Reminders reminders;
+    private final ElectionTimer electionTimer;
+    private final FollowerRetries retries;
 
     /**
      * What a replica starts from.
@@ -78,8 +78,8 @@ public final class ReplicationGroup {
         this.leases = leases;
         this.port = port;
         this.acceptor = new Acceptor(origin, limits, leases, port);
-        this.reminders = new Reminders(acceptor, port);
-        this.plan = new CampaignPlan(leases.self(), id, leases.timing());
+        this.retries = new FollowerRetries(acceptor, port);
+        this.electionTimer = new ElectionTimer(leases.self(), id, leases.timing());
     }
 
     /**
@@ -101,7 +101,7 @@ public final class ReplicationGroup {
      *     replica could help a member to lead that was removed as well
      */
     public void join(Ballot promised, long lsn, long nowNanos) {
-        reminders.addressed(nowNanos);
+        retries.onLeaderContact(nowNanos);
         acceptor.join(promised, lsn);
     }
 
@@ -111,11 +111,11 @@ public final class ReplicationGroup {
      * where they come into being after it, and so missed the question, they answer unasked.
      */
     public void begin(long nowNanos) {
-        tellMembers(new GroupMessage.InquiryAnswer(acceptor.promised(), hearsLeader(nowNanos)));
+        broadcast(new GroupMessage.PreVoteAnswer(acceptor.promised(), reachesLeader(nowNanos)));
         onTick(nowNanos, true);
     }
 
-    private void tellMembers(GroupMessage message) {
+    private void broadcast(GroupMessage message) {
         for (Member member : members()) {
             if (!member.node().equals(leases.self())) {
                 port.send(member.node(), message);
@@ -195,10 +195,10 @@ public final class ReplicationGroup {
     }
 
     /** Whether a leader, this replica included, is known and was heard within a lease. */
-    public boolean hearsLeader(long nowNanos) {
+    public boolean reachesLeader(long nowNanos) {
         return leadership != null
                 ? leadership.holdsLease(nowNanos)
-                : acceptor.hearsLeader(nowNanos);
+                : acceptor.reachesLeader(nowNanos);
     }
 
     /**
@@ -206,8 +206,8 @@ public final class ReplicationGroup {
      * leader sends again what a member lacks only while it hears the member; so one that merely
      * hears its leader, or has just been cut off, may miss everything.
      */
-    public boolean exchangesWithLeader(long nowNanos) {
-        return leadership == null && acceptor.exchangesWithLeader(nowNanos);
+    public boolean isConnectedToLeader(long nowNanos) {
+        return leadership == null && acceptor.isConnectedToLeader(nowNanos);
     }
 
     // ---- Proposals
@@ -236,31 +236,31 @@ public final class ReplicationGroup {
      */
     public boolean changeMembers(List<Member> wanted, long nowNanos) {
         boolean done = leadership != null && leadership.changeMembers(wanted, nowNanos);
-        leaveIfDismissed(nowNanos);
+        stepDownIfDue(nowNanos);
         return done;
     }
 
     /** Whether this replica leads in place of the first member, which could do so as well. */
-    public boolean leadsForFirst(long nowNanos) {
-        return leadership != null && leadership.isFirstUpToDate(nowNanos);
+    public boolean isPreferredLeaderReady(long nowNanos) {
+        return leadership != null && leadership.isPreferredLeaderReady(nowNanos);
     }
 
     /** Whether this replica leads, and hears another member that could. */
     public boolean hasSuccessor(long nowNanos) {
         return leadership != null
-                && leadership.successors(plan.inTurn(members()), nowNanos).size() > 1;
+                && leadership.successors(electionTimer.inTurn(members()), nowNanos).size() > 1;
     }
 
     /** Takes no more proposals, and resigns once those under way are committed. */
-    public void handOver(long nowNanos) {
+    public void transferLeadership(long nowNanos) {
         if (leadership != null) {
-            leadership.handOver();
-            leaveIfDismissed(nowNanos);
+            leadership.transferLeadership();
+            stepDownIfDue(nowNanos);
         }
     }
 
-    private void leaveIfDismissed(long nowNanos) {
-        if (leadership != null && leadership.isDismissed()) {
+    private void stepDownIfDue(long nowNanos) {
+        if (leadership != null && leadership.mustStepDown()) {
             resign(nowNanos);
             if (!isMember()) {
                 acceptor.removedAt(configuration().lsn());
@@ -273,7 +273,7 @@ public final class ReplicationGroup {
         boolean isLate = own.isAfter(removed.lsn(), removed.ballot());
         if (!isLate && !(own.lsn() == removed.lsn() && isMember())) {
             endLeadership(nowNanos);
-            campaign = null;
+            election = null;
             acceptor.removedAt(removed.lsn());
         }
     }
@@ -332,9 +332,9 @@ public final class ReplicationGroup {
      */
     public void loseStore() {
         Invariants.check(leadership == null, "a leader's store is whole");
-        campaign = null;
+        election = null;
         acceptor.loseStore();
-        acceptor.tellStoreLost();
+        acceptor.reportStoreLost();
         checkLeadership();
     }
 
@@ -347,8 +347,8 @@ public final class ReplicationGroup {
     }
 
     /** Whether a snapshot up to this entry makes this replica whole; else it needs another one. */
-    public boolean isMadeWholeBy(long lsn) {
-        return acceptor.isMadeWholeBy(lsn);
+    public boolean isRebuiltBy(long lsn) {
+        return acceptor.isRebuiltBy(lsn);
     }
 
     /** Which LSN a snapshot for a follower must reach to be of use. */
@@ -391,11 +391,11 @@ public final class ReplicationGroup {
     }
 
     /** Above which LSN a member may lack entries: a follower guesses, for when it will lead. */
-    public long lackedAboveLsn(long nowNanos) {
+    public long neededAboveLsn(long nowNanos) {
         if (leadership != null) {
-            return leadership.backlogs().lackedAboveLsn();
+            return leadership.backlogs().neededAboveLsn();
         }
-        return acceptor.missesMember(nowNanos) ? 0 : Long.MAX_VALUE;
+        return acceptor.hasUnreachableMember(nowNanos) ? 0 : Long.MAX_VALUE;
     }
 
     /** Of the present leadership. */
@@ -403,17 +403,17 @@ public final class ReplicationGroup {
         return Optional.ofNullable(leadership).map(Leadership::backlogs);
     }
 
-    public KeptLog keptLog() {
-        return leadership == null ? KeptLog.NONE : leadership.keptLog();
+    public RetainedLog retainedLog() {
+        return leadership == null ? RetainedLog.NONE : leadership.retainedLog();
     }
 
     /**
      * Where this replica leads: cuts all of the log that may go, even if a member lacks it that
      * does not get a snapshot yet.
      */
-    public void leaveBehind(long nowNanos) {
+    public void forceTruncation(long nowNanos) {
         if (leadership != null) {
-            leadership.leaveBehind(nowNanos);
+            leadership.forceTruncation(nowNanos);
         }
     }
 
@@ -424,24 +424,24 @@ public final class ReplicationGroup {
             return;
         }
         switch (message) {
-            case GroupMessage.Inquiry inquiry -> onInquiry(from, nowNanos);
-            case GroupMessage.InquiryAnswer answer -> {
-                if (campaign != null) {
-                    campaign.onInquiryAnswer(
-                            from, answer, plan.isHandedOver(answer.ballot()), nowNanos);
+            case GroupMessage.PreVote preVote -> onPreVote(from, nowNanos);
+            case GroupMessage.PreVoteAnswer answer -> {
+                if (election != null) {
+                    election.onPreVoteAnswer(
+                            from, answer, electionTimer.isTransferred(answer.ballot()), nowNanos);
                 }
             }
             case GroupMessage.Prepare prepare -> onPrepare(from, prepare, nowNanos);
             case GroupMessage.Promise promise -> {
-                if (campaign != null) {
-                    campaign.onPromise(from, promise, nowNanos);
+                if (election != null) {
+                    election.onPromise(from, promise, nowNanos);
                 }
             }
             case GroupMessage.Refusal refusal -> onRefusal(from, refusal, nowNanos);
             case GroupMessage.Fetch fetch -> acceptor.onFetch(from, fetch);
             case GroupMessage.Fetched fetched -> {
-                if (campaign != null) {
-                    campaign.onFetched(from, fetched, nowNanos);
+                if (election != null) {
+                    election.onFetched(from, fetched, nowNanos);
                 }
             }
             case GroupMessage.Accept accept -> onAccept(from, accept, nowNanos);
@@ -450,27 +450,28 @@ public final class ReplicationGroup {
                 if (leadsIn(behind.ballot())) {
                     leadership().onBehind(from, behind, nowNanos);
                 } else {
-                    tellResigned(from, behind.ballot());
+                    notifyResigned(from, behind.ballot());
                 }
             }
             case GroupMessage.LogLost lost -> {
                 if (leadsIn(lost.ballot())) {
                     leadership().onLogLost(from, lost, nowNanos);
                 } else {
-                    tellResigned(from, lost.ballot());
+                    notifyResigned(from, lost.ballot());
                 }
             }
-            case GroupMessage.Unfilled unfilled -> {
-                if (leadsIn(unfilled.ballot())) {
-                    leadership().onUnfilled(from, nowNanos);
+            case GroupMessage.StoreEmpty storeEmpty -> {
+                if (leadsIn(storeEmpty.ballot())) {
+                    leadership().onStoreEmpty(from, nowNanos);
                 } else {
-                    tellResigned(from, unfilled.ballot());
+                    notifyResigned(from, storeEmpty.ballot());
                 }
             }
             case GroupMessage.LogStart start -> onLogStart(start);
             case GroupMessage.Readmission readmission -> acceptor.onReadmission(readmission);
-            case GroupMessage.Resigned resigned -> onCeded(resigned.ballot(), nowNanos);
-            case GroupMessage.HandedOver handedOver -> onHandedOver(handedOver, nowNanos);
+            case GroupMessage.Resigned resigned -> onSteppedDown(resigned.ballot(), nowNanos);
+            case GroupMessage.LeadershipTransfer transfer ->
+                    onLeadershipTransfer(transfer, nowNanos);
             case GroupMessage.Removed removed -> onRemoved(removed, nowNanos);
             case GroupMessage.Left left -> {
                 if (leadership != null) {
@@ -478,16 +479,16 @@ public final class ReplicationGroup {
                 }
             }
         }
-        settleCampaign(nowNanos);
-        leaveIfDismissed(nowNanos);
+        concludeElection(nowNanos);
+        stepDownIfDue(nowNanos);
         checkLeadership();
     }
 
     private void onLogStart(GroupMessage.LogStart start) {
         if (start.ballot().equals(acceptor.leaderBallot())
-                && acceptor.isMadeWholeBy(start.lsn())
+                && acceptor.isRebuiltBy(start.lsn())
                 && (acceptor.logLost() || start.lsn() > acceptor.committedLsn())) {
-            campaign = null;
+            election = null;
             acceptor.startLog(start);
             port.logStarted();
             acceptor.confirmToLeader();
@@ -499,12 +500,12 @@ public final class ReplicationGroup {
      * two members lead, or one that has no items.
      */
     private void checkLeadership() {
-        if (leadership == null && campaign == null) {
+        if (leadership == null && election == null) {
             return;
         }
-        Invariants.check(leadership == null || campaign == null, "a leader does not campaign");
+        Invariants.check(leadership == null || election == null, "a leader does not campaign");
         Invariants.check(!acceptor.storeLost(), "only a member with a store leads or campaigns");
-        Ballot own = campaign != null ? campaign.ballot() : leadership().ballot();
+        Ballot own = election != null ? election.ballot() : leadership().ballot();
         Invariants.check(
                 own.equals(Ballot.NONE) || own.equals(acceptor.promised()),
                 "who leads or asks for promises has promised exactly its own ballot",
@@ -529,25 +530,25 @@ public final class ReplicationGroup {
      * leads no more answers that, and its word for it may have been lost before. Where the leader
      * that it follows is the one who asks, that one leads no more.
      */
-    private void onInquiry(NodeId from, long nowNanos) {
-        boolean askerLed = acceptor.leaderBallot().owner().equals(from);
-        boolean hearsOther = !askerLed && acceptor.hearsLeader(nowNanos);
-        boolean isHealthy = leadership == null ? hearsOther : leadership.isHealthy(nowNanos);
-        port.send(from, new GroupMessage.InquiryAnswer(acceptor.promised(), isHealthy));
+    private void onPreVote(NodeId from, long nowNanos) {
+        boolean senderLed = acceptor.leaderBallot().owner().equals(from);
+        boolean reachesOther = !senderLed && acceptor.reachesLeader(nowNanos);
+        boolean isHealthy = leadership == null ? reachesOther : leadership.isHealthy(nowNanos);
+        port.send(from, new GroupMessage.PreVoteAnswer(acceptor.promised(), isHealthy));
         if (leadership == null) {
             acceptor.confirmToLeader();
         }
-        tellRemoved(from);
+        notifyRemoved(from);
     }
 
     /**
      * Tells a node that has a replica, and may have been a member once, that it is none any more;
      * if that is so. A replica without a store perhaps does not know the members.
      */
-    public void tellRemoved(NodeId node) {
+    public void notifyRemoved(NodeId node) {
         Configuration own = configuration();
         if (leadership != null) {
-            leadership.tellRemoved(node);
+            leadership.notifyRemoved(node);
         } else if (!acceptor.storeLost()
                 && own.lsn() <= acceptor.committedLsn()
                 && !own.has(node)) {
@@ -567,20 +568,20 @@ public final class ReplicationGroup {
             return;
         }
         endLeadership(nowNanos);
-        campaign = null;
+        election = null;
         acceptor.promise(ballot);
         acceptor.sendWhenDurable(from, acceptor.promiseMessage());
-        plan.make(nowNanos + leases.timing().leaseNanos());
+        electionTimer.set(nowNanos + leases.timing().leaseNanos());
     }
 
     private void onRefusal(NodeId from, GroupMessage.Refusal refusal, long nowNanos) {
-        if (campaign != null) {
-            campaign.onRefusal(from, refusal);
+        if (election != null) {
+            election.onRefusal(from, refusal);
         } else if (leadsIn(refusal.ballot()) && refusal.promised().isAbove(refusal.ballot())) {
             boolean heldLease = holdsLease(nowNanos);
             endLeadership(nowNanos);
-            campaign = new Campaign(acceptor, leases, port);
-            campaign.outbid(refusal.promised(), heldLease, nowNanos);
+            election = new Election(acceptor, leases, port);
+            election.outbid(refusal.promised(), heldLease, nowNanos);
         }
     }
 
@@ -589,15 +590,15 @@ public final class ReplicationGroup {
             port.send(from, new GroupMessage.Refusal(accept.ballot(), acceptor.promised(), false));
             return;
         }
-        if (plan.isHandedOver(accept.ballot())) {
+        if (electionTimer.isTransferred(accept.ballot())) {
             return; // It was overtaken, and would end the campaign of a successor.
         }
         Invariants.check(!leadsIn(accept.ballot()), "only its owner proposes in a ballot");
         endLeadership(nowNanos);
-        campaign = null;
-        plan.forget();
-        plan.succeeded(from);
-        reminders.addressed(nowNanos);
+        election = null;
+        electionTimer.cancel();
+        electionTimer.onElected(from);
+        retries.onLeaderContact(nowNanos);
         acceptor.onAccept(from, accept, nowNanos);
     }
 
@@ -605,42 +606,42 @@ public final class ReplicationGroup {
         if (leadsIn(accepted.ballot())) {
             leadership().onAccepted(from, accepted, nowNanos);
         } else {
-            tellResigned(from, accepted.ballot());
+            notifyResigned(from, accepted.ballot());
         }
     }
 
     /** A member follows a ballot of this replica in which it leads no more. */
-    private void tellResigned(NodeId member, Ballot ballot) {
+    private void notifyResigned(NodeId member, Ballot ballot) {
         if (ballot.owner().equals(leases.self()) && !member.equals(leases.self())) {
             port.send(member, new GroupMessage.Resigned(ballot));
         }
     }
 
     /** The leader of the ballot leads no more. */
-    public void onCeded(Ballot ballot, long nowNanos) {
+    public void onSteppedDown(Ballot ballot, long nowNanos) {
         if (acceptor.leaderBallot().equals(ballot) && leadership == null) {
-            plan.leads(ballot.owner());
-            acceptor.onCeded(ballot);
-            plan.forget();
-            plan.makeIfNone(members(), nowNanos);
+            electionTimer.setLastLeader(ballot.owner());
+            acceptor.onSteppedDown(ballot);
+            electionTimer.cancel();
+            electionTimer.setIfUnset(members(), nowNanos);
         } else {
-            acceptor.onCeded(ballot);
+            acceptor.onSteppedDown(ballot);
         }
     }
 
-    private void onHandedOver(GroupMessage.HandedOver handedOver, long nowNanos) {
-        onCeded(handedOver.ballot(), nowNanos);
-        plan.handedOver(handedOver.ballot());
-        if (isOpen(handedOver)) {
-            plan.makeAmong(handedOver.successors(), nowNanos);
+    private void onLeadershipTransfer(GroupMessage.LeadershipTransfer transfer, long nowNanos) {
+        onSteppedDown(transfer.ballot(), nowNanos);
+        electionTimer.onTransfer(transfer.ballot());
+        if (isPending(transfer)) {
+            electionTimer.setAmong(transfer.successors(), nowNanos);
         }
     }
 
     /** Whether nobody is known to have acted on it. */
-    private boolean isOpen(GroupMessage.HandedOver handedOver) {
-        return handedOver.ballot().equals(acceptor.promised())
+    private boolean isPending(GroupMessage.LeadershipTransfer transfer) {
+        return transfer.ballot().equals(acceptor.promised())
                 && leadership == null
-                && campaign == null;
+                && election == null;
     }
 
     /**
@@ -650,16 +651,17 @@ public final class ReplicationGroup {
      * @param wantsToLead if not, the next successor's turn comes at once
      * @return whether its campaign begins with the next {@link #onTick}
      */
-    public boolean succeed(GroupMessage.HandedOver handedOver, boolean wantsToLead, long nowNanos) {
-        if (!isOpen(handedOver)) {
+    public boolean takeOver(
+            GroupMessage.LeadershipTransfer transfer, boolean wantsToLead, long nowNanos) {
+        if (!isPending(transfer)) {
             return false;
         }
-        boolean succeeds = wantsToLead && mayLead() && !acceptor.storeLost();
-        tellMembers(succeeds ? handedOver : handedOver.passedOn());
-        if (!succeeds) {
-            plan.makeAmong(handedOver.passedOn().successors(), nowNanos);
+        boolean takesOver = wantsToLead && mayLead() && !acceptor.storeLost();
+        broadcast(takesOver ? transfer : transfer.toNextSuccessor());
+        if (!takesOver) {
+            electionTimer.setAmong(transfer.toNextSuccessor().successors(), nowNanos);
         }
-        return succeeds;
+        return takesOver;
     }
 
     /** A follower's promise for this replica's ballot stands no more. */
@@ -672,32 +674,32 @@ public final class ReplicationGroup {
     // ---- Time and leadership
 
     /** Whether this replica tries to become leader at this moment. */
-    public boolean campaigns() {
-        return campaign != null;
+    public boolean isCandidate() {
+        return election != null;
     }
 
     /**
      * Lets time pass.
      *
-     * @param mayCampaign whether a campaign may begin now; who has many groups bounds how many
+     * @param mayStartElection whether a campaign may begin now; who has many groups bounds how many
      *     campaign at once, or what they ask each other comes faster than it is answered
      * @return for how many nanoseconds this replica may be left alone: zero while it has something
-     *     under way, and then it is to be called often (a tenth of a heartbeat); {@link #ASLEEP}
+     *     under way, and then it is to be called often (a tenth of a heartbeat); {@link #IDLE}
      *     where time alone changes nothing, and {@link #AWAITS_TURN} where only a campaign is to
      *     begin, which may not. A message ends that, and so does another node that is heard no
      *     more, or again.
      */
-    public long onTick(long nowNanos, boolean mayCampaign) {
-        acceptor.trimTo(0); // What the port has held back.
+    public long onTick(long nowNanos, boolean mayStartElection) {
+        acceptor.truncateTo(0); // What the port has held back.
         if (acceptor.isPaced()) {
             acceptor.deliver();
         }
-        long idleNanos = tick(nowNanos, mayCampaign);
+        long idleNanos = tick(nowNanos, mayStartElection);
         checkLeadership();
         return acceptor.isPaced() ? 0 : idleNanos;
     }
 
-    private long tick(long nowNanos, boolean mayCampaign) {
+    private long tick(long nowNanos, boolean mayStartElection) {
         if (leadership != null) {
             if (leadership.holdsLease(nowNanos) && leadership.stalled(nowNanos)) {
                 resign(nowNanos);
@@ -705,62 +707,62 @@ public final class ReplicationGroup {
             }
             return leadership.onTick(nowNanos);
         }
-        if (campaign != null) {
-            campaign.onTick(nowNanos);
-            settleCampaign(nowNanos);
+        if (election != null) {
+            election.onTick(nowNanos);
+            concludeElection(nowNanos);
             return 0;
         }
         if (!isMember() || acceptor.logLost()) {
-            reminders.askWhetherMember(nowNanos);
+            retries.checkMembership(nowNanos);
         }
         if (acceptor.storeLost()) {
-            plan.forget();
+            electionTimer.cancel();
             if (!acceptor.logLost() && configuration().has(leases.self(), Member.Role.LOG)) {
-                return ASLEEP; // It is to have no items.
+                return IDLE; // It is to have no items.
             }
-            return reminders.tellStoreLost(nowNanos);
+            return retries.reportStoreLost(nowNanos);
         }
         if (!isMember()) {
             return leases.timing().leaseNanos();
         }
         if (!mayLead()
-                || acceptor.hearsLeader(nowNanos)
-                || !leases.hearsQuorum(configuration(), nowNanos)) {
-            plan.forget();
-            return reminders.askWhatIsCommitted(nowNanos);
+                || acceptor.reachesLeader(nowNanos)
+                || !leases.reachesQuorum(configuration(), nowNanos)) {
+            electionTimer.cancel();
+            return retries.requestCommitUpdate(nowNanos);
         }
-        plan.makeIfNone(members(), nowNanos);
-        if (plan.leftNanos(nowNanos) > 0) {
-            return plan.leftNanos(nowNanos);
+        electionTimer.setIfUnset(members(), nowNanos);
+        if (electionTimer.leftNanos(nowNanos) > 0) {
+            return electionTimer.leftNanos(nowNanos);
         }
-        if (!mayCampaign) {
+        if (!mayStartElection) {
             return AWAITS_TURN;
         }
-        plan.forget();
-        campaign = new Campaign(acceptor, leases, port);
-        campaign.inquire(nowNanos);
-        settleCampaign(nowNanos);
+        electionTimer.cancel();
+        election = new Election(acceptor, leases, port);
+        election.preVote(nowNanos);
+        concludeElection(nowNanos);
         return 0;
     }
 
-    private void settleCampaign(long nowNanos) {
-        Campaign current = campaign;
+    private void concludeElection(long nowNanos) {
+        Election current = election;
         if (current == null) {
             return;
         }
         switch (current.stage()) {
             case WON -> {
-                campaign = null;
-                plan.succeeded(leases.self());
+                election = null;
+                electionTimer.onElected(leases.self());
                 leadership = new Leadership(acceptor, current.ballot(), port, nowNanos);
                 port.leadershipGained(leadership.ballot(), leadership.ballotStartLsn());
                 leadership.flush(nowNanos);
             }
             case LOST -> {
-                campaign = null;
-                plan.failed(current.promisedByQuorum(), members(), nowNanos);
+                election = null;
+                electionTimer.onLost(current.promisedByQuorum(), members(), nowNanos);
             }
-            case INQUIRING, PREPARING, ADOPTING -> {}
+            case PRE_VOTING, PREPARING, ADOPTING -> {}
         }
     }
 
@@ -770,10 +772,10 @@ public final class ReplicationGroup {
             leadership = null;
             left.persistProposed();
             left.forgetMessages();
-            leases.cede(id, left.ballot());
-            acceptor.onCeded(left.ballot());
+            leases.stepDown(id, left.ballot());
+            acceptor.onSteppedDown(left.ballot());
             port.leadershipLost(left.ballot());
-            plan.make(nowNanos + leases.timing().leaseNanos());
+            electionTimer.set(nowNanos + leases.timing().leaseNanos());
         }
     }
 
@@ -784,10 +786,10 @@ public final class ReplicationGroup {
     public void resign(long nowNanos) {
         Leadership left = leadership;
         if (left != null) {
-            List<NodeId> successors = left.successors(plan.inTurn(members()), nowNanos);
+            List<NodeId> successors = left.successors(electionTimer.inTurn(members()), nowNanos);
             endLeadership(nowNanos);
             for (NodeId follower : left.followers()) {
-                port.send(follower, new GroupMessage.HandedOver(left.ballot(), successors));
+                port.send(follower, new GroupMessage.LeadershipTransfer(left.ballot(), successors));
                 // For nodes of feature levels that do not know the former.
 
                 port.send(follower, new GroupMessage.Resigned(left.ballot()));

@@ -143,13 +143,13 @@ class AcceptorTest extends OneMember {
     @Test
     void aRemovalIsToldOnlyOnceItIsCommittedAndToNoMember() {
         receiveLog(0, members(1, A, B, D));
-        member.receive(C, new GroupMessage.Inquiry(LED));
+        member.receive(C, new GroupMessage.PreVote(LED));
         assertThat(member.takeSent(C, GroupMessage.Removed.class)).isEmpty();
 
         member.receive(B, accept(LED, 1, LED, 1));
-        member.receive(D, new GroupMessage.Inquiry(LED));
+        member.receive(D, new GroupMessage.PreVote(LED));
         assertThat(member.takeSent(D, GroupMessage.Removed.class)).isEmpty();
-        member.receive(C, new GroupMessage.Inquiry(LED));
+        member.receive(C, new GroupMessage.PreVote(LED));
         assertThat(member.takeSent(C, GroupMessage.Removed.class)).hasSize(1);
     }
 
@@ -190,17 +190,17 @@ class AcceptorTest extends OneMember {
         member.receive(B, accept(LED, 1));
         member.receive(B, heartbeat(1, 1, 0));
         member.receive(C, new GroupMessage.Resigned(new Ballot(0, C)));
-        assertThat(member.group.hearsLeader(now)).isTrue();
-        assertThat(member.group.hearsLeader(now + TIMING.leaseNanos())).isFalse();
+        assertThat(member.group.reachesLeader(now)).isTrue();
+        assertThat(member.group.reachesLeader(now + TIMING.leaseNanos())).isFalse();
 
         member.receive(B, heartbeat(2, 1, 0));
-        assertThat(member.group.hearsLeader(now)).isFalse();
+        assertThat(member.group.reachesLeader(now)).isFalse();
     }
 
     @Test
     void aMessageThatAHandOverHasOvertakenBringsNoLeaderBack() {
         member.receive(B, accept(LED, 1));
-        member.receive(B, new GroupMessage.HandedOver(LED, List.of(A, C)));
+        member.receive(B, new GroupMessage.LeadershipTransfer(LED, List.of(A, C)));
 
         member.receive(B, accept(LED, 1));
 
@@ -225,10 +225,10 @@ class AcceptorTest extends OneMember {
     void everyLeaderIsToldOfAStoreThatIsLost() {
         member.receive(B, accept(LED, 1));
         member.group.loseStore();
-        assertThat(member.takeSent(B, GroupMessage.Unfilled.class)).hasSize(1);
+        assertThat(member.takeSent(B, GroupMessage.StoreEmpty.class)).hasSize(1);
 
         member.receive(C, accept(LATER, 1));
-        assertThat(member.takeSent(C, GroupMessage.Unfilled.class)).hasSize(1);
+        assertThat(member.takeSent(C, GroupMessage.StoreEmpty.class)).hasSize(1);
     }
 
     @Test
@@ -265,11 +265,11 @@ class AcceptorTest extends OneMember {
     void aLeaderThatDoesNotAnswerIsNoSourceOfFreshReads() {
         member.receive(B, accept(LED, 1));
         member.receive(B, heartbeat(1, 1, 0));
-        assertThat(member.group.exchangesWithLeader(now)).isFalse();
+        assertThat(member.group.isConnectedToLeader(now)).isFalse();
 
         for (long end = now + 3 * TIMING.leaseNanos(); now < end; ) {
             renewedBy(B, 1);
         }
-        assertThat(member.group.exchangesWithLeader(now)).isTrue();
+        assertThat(member.group.isConnectedToLeader(now)).isTrue();
     }
 }

@@ -28,7 +28,7 @@ class BacklogSenderTest extends OneMember {
         long last = member.group.lastLsn();
         member.group.onFlushed(last);
         member.receive(B, new GroupMessage.Accepted(ballot, last, last, last, 0));
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
     }
 
     private BacklogSender sender() {
@@ -59,7 +59,7 @@ class BacklogSenderTest extends OneMember {
         assertThat(sender().wantedBy(C)).isEmpty();
         member.receive(C, confirmed(ballot, 6));
 
-        assertThat(sender().wantedBy(C)).contains(new Stretch(6, 11, 1 << 20));
+        assertThat(sender().wantedBy(C)).contains(new BacklogRange(6, 11, 1 << 20));
         assertThat(member.snapshotsNeeded).isZero();
     }
 
@@ -83,7 +83,7 @@ class BacklogSenderTest extends OneMember {
 
         assertThat(read(2, 1)).isEmpty();
         assertThat(member.snapshotsNeeded).isPositive();
-        assertThat(member.group.lackedAboveLsn(now)).isEqualTo(10);
+        assertThat(member.group.neededAboveLsn(now)).isEqualTo(10);
     }
 
     @Test
@@ -99,7 +99,7 @@ class BacklogSenderTest extends OneMember {
     @Test
     void whatWasReadForAnEarlierQuestionIsNotSent() {
         asksFrom(3);
-        Stretch earlier = sender().wantedBy(C).orElseThrow();
+        BacklogRange earlier = sender().wantedBy(C).orElseThrow();
         asksFrom(7);
 
         sender().onRead(C, earlier, List.of(), now);
@@ -110,7 +110,7 @@ class BacklogSenderTest extends OneMember {
 
     @Test
     void aMemberWithoutItemsIsSentNoFiles() {
-        member.receive(C, new GroupMessage.Unfilled(ballot));
+        member.receive(C, new GroupMessage.StoreEmpty(ballot));
         asksFrom(3);
 
         assertThat(sender().wantedBy(C)).isEmpty();
@@ -168,7 +168,7 @@ class BacklogSenderTest extends OneMember {
     @Test
     void aReadThatTakesLongIsAwaited() {
         asksFrom(3);
-        Stretch wanted = sender().wantedBy(C).orElseThrow();
+        BacklogRange wanted = sender().wantedBy(C).orElseThrow();
 
         tickWhileCIsHeard();
 
@@ -193,14 +193,14 @@ class BacklogSenderTest extends OneMember {
     private void tickWhileCIsHeard() {
         now += TIMING.retransmitNanos();
         PeerLink link = member.leases.link(C);
-        link.hear(link.peerIncarnation(), now);
+        link.onContact(link.peerIncarnation(), now);
         member.group.onTick(now, true);
     }
 
     @Test
     void aMemberThatLosesItsItemsDuringAReadIsNotSentIt() {
         asksFrom(3);
-        member.group.onMessage(C, new GroupMessage.Unfilled(ballot), now);
+        member.group.onMessage(C, new GroupMessage.StoreEmpty(ballot), now);
 
         assertThat(read(2, 6)).isEmpty();
     }

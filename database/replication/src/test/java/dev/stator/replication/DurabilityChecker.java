@@ -69,7 +69,7 @@ final class DurabilityChecker {
                 checkFlushed(node, accepted.flushedLsn(), message);
             }
             case GroupMessage.Behind behind
-                    when behind.tryFromLsn() != GroupMessage.Behind.NOWHERE ->
+                    when behind.tryFromLsn() != GroupMessage.Behind.NO_LOG ->
                     checkFlushed(node, behind.flushedLsn(), message);
             case GroupMessage.Accept accept -> {
                 require(isPromised, node, "proposes in a ballot that is not synced", message);
@@ -77,7 +77,7 @@ final class DurabilityChecker {
                 accept.entries()
                         .forEach(entry ->
                                 sent.put(new Slot(accept.ballot(), entry.lsn()), entry.ballot()));
-                checkCut(node, accept.ballot(), accept.trimLsn());
+                checkCut(node, accept.ballot(), accept.truncateLsn());
             }
             default -> {}
         }

@@ -414,7 +414,7 @@ final class GroupCluster {
                     long idleNanos = group().onTick(clock(), true);
                     asleep = idleNanos > 0;
                     wakeAtNanos =
-                            idleNanos == ReplicationGroup.ASLEEP
+                            idleNanos == ReplicationGroup.IDLE
                                     ? Long.MAX_VALUE
                                     : clock() + idleNanos;
                 }
@@ -425,7 +425,7 @@ final class GroupCluster {
         /** Whoever owns many groups wakes them all when a node is heard no more, or again. */
         private void watchPeers(Leases own) {
             for (SimulatedNode other : nodes) {
-                long run = own.heardIncarnation(other.id, clock());
+                long run = own.reachableIncarnation(other.id, clock());
                 Long before = heard.put(other.id, run);
                 asleep &= before != null && before == run;
             }
@@ -506,12 +506,12 @@ final class GroupCluster {
                     to);
         }
 
-        private Leases.GroupNews news() {
-            return new Leases.GroupNews() {
+        private Leases.GroupListener news() {
+            return new Leases.GroupListener() {
                 @Override
-                public void ceded(NodeMessage.GroupBallot ceded) {
+                public void steppedDown(NodeMessage.GroupBallot ceded) {
                     if (hosts) {
-                        woken().onCeded(ceded.ballot(), clock());
+                        woken().onSteppedDown(ceded.ballot(), clock());
                     }
                 }
 
@@ -625,7 +625,7 @@ final class GroupCluster {
         public void membersChanged() {}
 
         @Override
-        public long cuts(long toLsn) {
+        public long beforeTruncation(long toLsn) {
             return toLsn;
         }
 
@@ -653,7 +653,7 @@ final class GroupCluster {
                             if (target.up
                                     && target.replica == written
                                     && target.appliedLsn < lsn
-                                    && target.group().isMadeWholeBy(lsn)
+                                    && target.group().isRebuiltBy(lsn)
                                     && !target.group().leads()) {
                                 target.appliedLsn = lsn;
                                 target.appliedBallot = ballot;

@@ -38,7 +38,7 @@ class HandOverTest {
             GroupCluster cluster = busyCluster(seed);
             SimulatedNode leader = cluster.serving();
             assertThat(leader).isNotNull();
-            leader.woken().handOver(leader.clock());
+            leader.woken().transferLeadership(leader.clock());
             assertThat(millisWithoutLeader(cluster, leader)).as("seed %d", seed).isLessThan(100);
         }
     }

@@ -59,16 +59,16 @@ class JointConfigurationTest extends OneMember {
         Ballot ballot = exchangeBoth();
         renewedBy(B, 1);
         renewedBy(D, 1);
-        assertThat(member.group.hearsLeader(now)).isFalse();
+        assertThat(member.group.reachesLeader(now)).isFalse();
         member.receive(D, new GroupMessage.Accepted(ballot, 1, 1, 1, 1)); // A late one.
-        assertThat(member.group.hearsLeader(now)).isFalse();
+        assertThat(member.group.reachesLeader(now)).isFalse();
         member.receive(D, new GroupMessage.Accepted(ballot, 2, 1, 1, 1));
-        assertThat(member.group.hearsLeader(now)).isTrue();
+        assertThat(member.group.reachesLeader(now)).isTrue();
     }
 
     private boolean answersThatItIsHealthy(Ballot ballot) {
-        member.receive(C, new GroupMessage.Inquiry(ballot));
-        return member.takeSent(C, GroupMessage.InquiryAnswer.class).getLast().leaderHealthy();
+        member.receive(C, new GroupMessage.PreVote(ballot));
+        return member.takeSent(C, GroupMessage.PreVoteAnswer.class).getLast().leaderHealthy();
     }
 
     /** Else a member that alone does not hear it could depose it whenever an exchange begins. */
@@ -93,7 +93,7 @@ class JointConfigurationTest extends OneMember {
     private Ballot prepareStandIn() {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
-        member.receive(B, new GroupMessage.Unfilled(ballot));
+        member.receive(B, new GroupMessage.StoreEmpty(ballot));
         member.group.changeMembers(STAND_IN, now);
         member.receive(D, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
         return ballot;
@@ -144,7 +144,7 @@ class JointConfigurationTest extends OneMember {
     void aMemberThatNeedsASnapshotCommitsNoStandIn() {
         Ballot ballot = prepareStandIn();
         renewedBy(B, 1);
-        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 0));
+        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 0));
         assertThat(member.group.holdsLease(now)).isTrue();
         assertThat(proposesStandIn()).isFalse();
     }
@@ -155,16 +155,16 @@ class JointConfigurationTest extends OneMember {
         Ballot ballot = lead();
         renewedBy(B, 1);
         member.receive(B, new GroupMessage.Accepted(ballot, 0, 0, 0, 1));
-        assertThat(member.group.hearsLeader(now)).isFalse();
+        assertThat(member.group.reachesLeader(now)).isFalse();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 0, 0, 1));
-        assertThat(member.group.hearsLeader(now)).isTrue();
+        assertThat(member.group.reachesLeader(now)).isTrue();
     }
 
     /** A leads after another one that was replacing C by D. */
     private Ballot leadAmidAnExchange(List<Member> wanted) {
         Ballot before = new Ballot(1, B);
         LogEntry joint =
-                new LogEntry(1, before, LogEntry.Kind.CONFIGURATION, FIRST.joinedBy(wanted));
+                new LogEntry(1, before, LogEntry.Kind.CONFIGURATION, FIRST.encodeJoint(wanted));
         member.receive(B, new GroupMessage.Accept(before, 0, before, List.of(joint), 0, 0, 1));
         member.receive(B, new GroupMessage.Resigned(before));
         Ballot ballot = lead();
@@ -244,11 +244,11 @@ class JointConfigurationTest extends OneMember {
     @Test
     void nobodyIsToldOfARemovalThatIsNotCommittedNorOfAnothers() {
         Ballot ballot = leadAmidAnExchange(List.of(storing(A), storing(B), storing(D)));
-        member.group.tellRemoved(C);
+        member.group.notifyRemoved(C);
         assertThat(member.takeSent(C, GroupMessage.Removed.class)).isEmpty();
 
         member.receive(B, confirmed(ballot, 3));
-        member.group.tellRemoved(B);
+        member.group.notifyRemoved(B);
         assertThat(member.takeSent(B, GroupMessage.Removed.class)).isEmpty();
     }
 

@@ -19,7 +19,7 @@ class LeadershipEndTest extends OneMember {
         Ballot own = campaign();
         member.group.onPersisted(member.records, now);
         member.receive(C, accept(new Ballot(own.round() + 1, C), 1));
-        assertThat(member.group.campaigns()).isFalse();
+        assertThat(member.group.isCandidate()).isFalse();
         member.receive(B, promise(own));
         assertThat(member.group.leads()).isFalse();
     }
@@ -30,7 +30,7 @@ class LeadershipEndTest extends OneMember {
         Ballot own = campaign();
         member.group.onPersisted(member.records, now);
         member.receive(C, new GroupMessage.Prepare(new Ballot(own.round() + 1, C), 0));
-        assertThat(member.group.campaigns()).isFalse();
+        assertThat(member.group.isCandidate()).isFalse();
     }
 
     @Test
@@ -55,7 +55,7 @@ class LeadershipEndTest extends OneMember {
         Ballot own = campaign();
         member.group.onPersisted(member.records, now);
         member.group.loseStore();
-        assertThat(member.group.campaigns()).isFalse();
+        assertThat(member.group.isCandidate()).isFalse();
         member.receive(B, promise(own));
         assertThat(member.group.leads()).isFalse();
     }
@@ -68,8 +68,8 @@ class LeadershipEndTest extends OneMember {
     void nobodyCampaignsWithoutAQuorum() {
         for (int ticks = 0; ticks < 50; ticks++) {
             now += TIMING.heartbeatNanos();
-            assertThat(member.group.onTick(now, true)).isEqualTo(ReplicationGroup.ASLEEP);
-            assertThat(member.group.campaigns()).isFalse();
+            assertThat(member.group.onTick(now, true)).isEqualTo(ReplicationGroup.IDLE);
+            assertThat(member.group.isCandidate()).isFalse();
         }
         assertThat(member.sent).isEmpty();
         assertThat(campaign().owner()).as("once B is heard").isEqualTo(A);
@@ -84,9 +84,9 @@ class LeadershipEndTest extends OneMember {
             idleNanos = member.group.onTick(now, false);
         } while (idleNanos < TIMING.leaseNanos());
         assertThat(idleNanos).isEqualTo(ReplicationGroup.AWAITS_TURN);
-        assertThat(member.group.campaigns()).isFalse();
+        assertThat(member.group.isCandidate()).isFalse();
         assertThat(member.group.onTick(now, true)).isZero();
-        assertThat(member.group.campaigns()).isTrue();
+        assertThat(member.group.isCandidate()).isTrue();
     }
 
     /**
@@ -108,7 +108,7 @@ class LeadershipEndTest extends OneMember {
         assertThat(member.takeSent(B, GroupMessage.Accept.class)).isNotEmpty();
         Ballot higher = new Ballot(own.round() + 1, C);
         member.receive(B, new GroupMessage.Refusal(own, higher, false));
-        member.receive(C, new GroupMessage.InquiryAnswer(own, false));
+        member.receive(C, new GroupMessage.PreVoteAnswer(own, false));
         assertThat(member.takeSent(B, GroupMessage.Prepare.class))
                 .singleElement()
                 .matches(prepare -> prepare.ballot().isAbove(higher));
@@ -121,10 +121,10 @@ class LeadershipEndTest extends OneMember {
         member.sent.clear();
 
         member.receive(B, new GroupMessage.Refusal(own, successor, false));
-        member.receive(B, new GroupMessage.InquiryAnswer(successor, true));
+        member.receive(B, new GroupMessage.PreVoteAnswer(successor, true));
 
         assertThat(member.takeSent(B, GroupMessage.Prepare.class)).isEmpty();
-        assertThat(member.group.leads() || member.group.campaigns()).isFalse();
+        assertThat(member.group.leads() || member.group.isCandidate()).isFalse();
     }
 
     @Test
@@ -170,7 +170,7 @@ class LeadershipEndTest extends OneMember {
         assertThat(member.group.propose(new byte[1])).isPresent();
         member.group.flush(now);
         member.group.onPersisted(member.records, now);
-        member.group.handOver(now);
+        member.group.transferLeadership(now);
         assertThat(member.group.propose(new byte[1])).as("no more writes").isEmpty();
         assertThat(member.group.leads()).isTrue();
         member.sent.clear();
@@ -186,7 +186,7 @@ class LeadershipEndTest extends OneMember {
     void whoHandsOverWithNothingUnderWayResignsAtOnce() {
         Ballot own = lead();
         member.receive(B, confirmed(own, 1));
-        member.group.handOver(now);
+        member.group.transferLeadership(now);
         assertThat(member.group.leads()).isFalse();
         assertThat(member.group.leaderBallot()).isEqualTo(Ballot.NONE);
         assertThat(member.leadershipsLost).isOne();
@@ -228,7 +228,7 @@ class LeadershipEndTest extends OneMember {
         leadWithALease();
         member.group.propose(new byte[1]);
         member.group.flush(now);
-        member.group.handOver(now);
+        member.group.transferLeadership(now);
         for (long end = now + 2 * TIMING.leaseNanos(); now < end && member.group.leads(); ) {
             for (NodeId node : answeringInTurn) {
                 renewedBy(node, 1);
@@ -276,7 +276,7 @@ class LeadershipEndTest extends OneMember {
         member.group.onMessage(B, promise(ballot), now);
         renewedBy(B, 1);
         member.group.onMessage(B, new GroupMessage.Accepted(ballot, 2, 0, 0, 1), now);
-        assertThat(member.group.hearsLeader(now)).isTrue();
+        assertThat(member.group.reachesLeader(now)).isTrue();
         member.group.onTick(now, true);
         assertThat(member.group.leads()).isTrue();
     }

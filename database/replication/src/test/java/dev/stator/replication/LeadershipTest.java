@@ -68,8 +68,8 @@ class LeadershipTest extends OneMember {
         member.sent.clear();
 
         member.receive(B, confirmed(earlier, 1));
-        member.receive(B, new GroupMessage.Behind(earlier, GroupMessage.Behind.NOWHERE, 0));
-        member.receive(B, new GroupMessage.Unfilled(earlier));
+        member.receive(B, new GroupMessage.Behind(earlier, GroupMessage.Behind.NO_LOG, 0));
+        member.receive(B, new GroupMessage.StoreEmpty(earlier));
         member.receive(B, new GroupMessage.LogLost(earlier, 9));
         member.receive(B, new GroupMessage.Refusal(earlier, ballot, false));
         member.group.onWithdrawn(B, earlier);
@@ -114,7 +114,8 @@ class LeadershipTest extends OneMember {
         member.group.onTick(now, true);
         member.group.onTick(now, true);
 
-        assertThat(member.takeSent(C, GroupMessage.Accept.class).getLast().trimLsn()).isEqualTo(2);
+        assertThat(member.takeSent(C, GroupMessage.Accept.class).getLast().truncateLsn())
+                .isEqualTo(2);
     }
 
     @Test
@@ -129,7 +130,7 @@ class LeadershipTest extends OneMember {
         member.receive(C, new GroupMessage.Accepted(ballot, 1, 1, 1, 0));
         member.group.onFlushed(1);
 
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
 
         assertThat(member.group.baseLsn()).isZero();
     }
@@ -138,10 +139,10 @@ class LeadershipTest extends OneMember {
     void whatAMemberSaysOnceItHasNoStoreCutsNothing() {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 0));
-        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 1));
+        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 1));
         member.group.onFlushed(1);
 
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
 
         assertThat(member.group.baseLsn()).isZero();
         assertThat(member.group.needsSnapshot(B)).isTrue();
@@ -154,7 +155,7 @@ class LeadershipTest extends OneMember {
         member.receive(B, confirmed(ballot, 1));
         member.receive(C, confirmed(ballot, 2));
 
-        assertThat(member.group.lackedAboveLsn(now)).isOne();
+        assertThat(member.group.neededAboveLsn(now)).isOne();
     }
 
     @Test
@@ -162,7 +163,7 @@ class LeadershipTest extends OneMember {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 0));
         member.group.onFlushed(1);
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
 
         member.receive(B, new GroupMessage.Behind(ballot, 1, 0));
 
@@ -178,8 +179,8 @@ class LeadershipTest extends OneMember {
 
         member.group.resign(now);
 
-        assertThat(member.takeSent(B, GroupMessage.HandedOver.class))
-                .containsExactly(new GroupMessage.HandedOver(ballot, List.of(C, B, A)));
+        assertThat(member.takeSent(B, GroupMessage.LeadershipTransfer.class))
+                .containsExactly(new GroupMessage.LeadershipTransfer(ballot, List.of(C, B, A)));
     }
 
     @Test
@@ -222,7 +223,7 @@ class LeadershipTest extends OneMember {
     void aMemberThatHasLostItsItemsIsOfferedThemAtOnce() {
         Ballot ballot = lead();
 
-        member.receive(C, new GroupMessage.Unfilled(ballot));
+        member.receive(C, new GroupMessage.StoreEmpty(ballot));
 
         assertThat(member.snapshotsNeeded).isOne();
     }

@@ -22,10 +22,10 @@ class LeasesTest {
     private static final long STARTED = 50_000_000_000L;
     private static final int NAMED_MAX = PeerLink.GROUPS_PER_MESSAGE_MAX;
 
-    private static final Leases.GroupNews NO_NEWS =
-            new Leases.GroupNews() {
+    private static final Leases.GroupListener NO_NEWS =
+            new Leases.GroupListener() {
                 @Override
-                public void ceded(GroupBallot group) {}
+                public void steppedDown(GroupBallot group) {}
 
                 @Override
                 public void withdrawn(NodeId follower, GroupBallot group) {}
@@ -53,7 +53,7 @@ class LeasesTest {
 
     /** Whether the leader may rely on a run of the follower at this time. */
     private static boolean holdsGrant(Leases leader, long run, long when) {
-        return leader.link(FOLLOWER).holdsGrant(run, when);
+        return leader.link(FOLLOWER).holdsLease(run, when);
     }
 
     private void take(Leases leader, NodeMessage.HeartbeatAnswer answer) {
@@ -73,18 +73,18 @@ class LeasesTest {
         Leases follower = leases(FOLLOWER, 1);
         for (int lost = 0; lost <= PeerLink.MISSED_MAX; lost++) {
             assertThat(beat(leader, follower).renews()).isTrue();
-            assertThat(follower.hears(LEADER, now)).isTrue();
+            assertThat(follower.isReachable(LEADER, now)).isTrue();
         }
         NodeMessage.HeartbeatAnswer refused = beat(leader, follower);
 
         assertThat(refused.renews()).isFalse();
-        assertThat(leader.link(FOLLOWER).hasMoreToName(refused)).isFalse();
+        assertThat(leader.link(FOLLOWER).hasMoreToSend(refused)).isFalse();
         assertThat(follower.grants(LEADER, 1, now + LEASE - TIMING.heartbeatNanos())).isFalse();
-        for (int beats = 0; beats < PeerLink.DEAF_HEARTBEATS_MIN; beats++) {
-            assertThat(follower.hears(LEADER, now)).isFalse();
+        for (int beats = 0; beats < PeerLink.ONE_WAY_HEARTBEATS_MIN; beats++) {
+            assertThat(follower.isReachable(LEADER, now)).isFalse();
             take(leader, beat(leader, follower));
         }
-        assertThat(follower.hears(LEADER, now)).isTrue();
+        assertThat(follower.isReachable(LEADER, now)).isTrue();
         assertThat(holdsGrant(leader, 1, now)).isTrue();
     }
 
@@ -101,7 +101,7 @@ class LeasesTest {
             }
         }
 
-        assertThat(follower.hears(LEADER, now)).isEqualTo(isHeard);
+        assertThat(follower.isReachable(LEADER, now)).isEqualTo(isHeard);
     }
 
     @Test
@@ -114,13 +114,13 @@ class LeasesTest {
         var _ = beat(leader, follower);
         take(leader, beat(leader, follower));
         long firstBreak = now;
-        assertThat(leader.flickers(FOLLOWER, now)).isFalse();
+        assertThat(leader.isFlapping(FOLLOWER, now)).isFalse();
 
         var _ = beat(leader, follower);
         take(leader, beat(leader, follower));
 
-        assertThat(leader.flickers(FOLLOWER, firstBreak + PeerLink.FLICKER_NANOS - 1)).isTrue();
-        assertThat(leader.flickers(FOLLOWER, firstBreak + PeerLink.FLICKER_NANOS)).isFalse();
+        assertThat(leader.isFlapping(FOLLOWER, firstBreak + PeerLink.FLAP_NANOS - 1)).isTrue();
+        assertThat(leader.isFlapping(FOLLOWER, firstBreak + PeerLink.FLAP_NANOS)).isFalse();
     }
 
     @ParameterizedTest
@@ -136,7 +136,7 @@ class LeasesTest {
                     .forEach(held -> take(leader, held));
         }
 
-        assertThat(leader.flickers(FOLLOWER, now)).isEqualTo(flickers);
+        assertThat(leader.isFlapping(FOLLOWER, now)).isEqualTo(flickers);
     }
 
     @Test
@@ -148,7 +148,7 @@ class LeasesTest {
             take(leader, beat(leader, follower));
         }
 
-        assertThat(leader.flickers(FOLLOWER, now)).isFalse();
+        assertThat(leader.isFlapping(FOLLOWER, now)).isFalse();
     }
 
     @Test
@@ -172,15 +172,15 @@ class LeasesTest {
         long since = now;
         while (now - since < 2 * LEASE) {
             take(leader, answer(follower, heartbeat(leader)));
-            assertThat(leader.exchanges(FOLLOWER, 1, now)).isFalse();
+            assertThat(leader.isConnected(FOLLOWER, 1, now)).isFalse();
             now += TIMING.heartbeatNanos();
         }
         take(leader, answer(follower, heartbeat(leader)));
-        assertThat(leader.exchanges(FOLLOWER, 1, now)).isTrue();
+        assertThat(leader.isConnected(FOLLOWER, 1, now)).isTrue();
         now += LEASE;
-        assertThat(leader.exchanges(FOLLOWER, 1, now)).isFalse();
+        assertThat(leader.isConnected(FOLLOWER, 1, now)).isFalse();
         take(leader, answer(follower, heartbeat(leader)));
-        assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after a break").isFalse();
+        assertThat(leader.isConnected(FOLLOWER, 1, now)).as("after a break").isFalse();
     }
 
     @Test
@@ -192,18 +192,18 @@ class LeasesTest {
         }
         var _ = beat(leader, follower);
         take(leader, beat(leader, follower));
-        assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after one loss").isTrue();
-        for (long since = now; now - since < PeerLink.FLICKER_NANOS / 2; ) {
+        assertThat(leader.isConnected(FOLLOWER, 1, now)).as("after one loss").isTrue();
+        for (long since = now; now - since < PeerLink.FLAP_NANOS / 2; ) {
             take(leader, beat(leader, follower));
         }
 
         var _ = beat(leader, follower);
         take(leader, beat(leader, follower));
-        for (long since = now; now - since < PeerLink.FLICKER_NANOS; ) {
-            assertThat(leader.exchanges(FOLLOWER, 1, now)).as("after two").isFalse();
+        for (long since = now; now - since < PeerLink.FLAP_NANOS; ) {
+            assertThat(leader.isConnected(FOLLOWER, 1, now)).as("after two").isFalse();
             take(leader, beat(leader, follower));
         }
-        assertThat(leader.exchanges(FOLLOWER, 1, now)).isTrue();
+        assertThat(leader.isConnected(FOLLOWER, 1, now)).isTrue();
     }
 
     /** A break is a break, however old the heartbeats are that are answered in the end. */
@@ -218,16 +218,16 @@ class LeasesTest {
             now += TIMING.heartbeatNanos();
         }
         heldUp.forEach(answer -> take(leader, answer));
-        assertThat(leader.exchanges(FOLLOWER, 1, now)).isFalse();
+        assertThat(leader.isConnected(FOLLOWER, 1, now)).isFalse();
         assertThat(holdsGrant(leader, 1, now)).isTrue();
     }
 
     @Test
     void aNodeIsSilentForOneWholeLease() {
         Leases restarted = leases(FOLLOWER, 2);
-        assertThat(restarted.silent(STARTED)).isTrue();
-        assertThat(restarted.silent(STARTED + LEASE - 1)).isTrue();
-        assertThat(restarted.silent(STARTED + LEASE)).isFalse();
+        assertThat(restarted.isInRestartWait(STARTED)).isTrue();
+        assertThat(restarted.isInRestartWait(STARTED + LEASE - 1)).isTrue();
+        assertThat(restarted.isInRestartWait(STARTED + LEASE)).isFalse();
     }
 
     @Test
@@ -299,13 +299,13 @@ class LeasesTest {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         GroupBallot group = new GroupBallot(new GroupId(7), new Ballot(1, LEADER));
-        leader.cede(group.group(), group.ballot());
+        leader.stepDown(group.group(), group.ballot());
         NodeMessage.Heartbeat first = heartbeat(leader);
         now += TIMING.heartbeatNanos();
-        assertThat(heartbeat(leader).ceded()).containsExactly(group);
+        assertThat(heartbeat(leader).steppedDown()).containsExactly(group);
         take(leader, answer(follower, first));
         now += TIMING.heartbeatNanos();
-        assertThat(heartbeat(leader).ceded()).isEmpty();
+        assertThat(heartbeat(leader).steppedDown()).isEmpty();
     }
 
     @Test
@@ -327,7 +327,7 @@ class LeasesTest {
         take(leader, answer(leases(FOLLOWER, 2), heartbeat));
         take(leader, late);
         assertThat(holdsGrant(leader, 1, now)).isFalse();
-        assertThat(leader.heardIncarnation(FOLLOWER, now)).isEqualTo(2);
+        assertThat(leader.reachableIncarnation(FOLLOWER, now)).isEqualTo(2);
     }
 
     @Test
@@ -463,7 +463,7 @@ class LeasesTest {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         take(leader, answer(follower, heartbeat(leader)));
-        leader.know(List.of(LEADER));
+        leader.setNodes(List.of(LEADER));
         now += TIMING.heartbeatNanos();
         take(leader, answer(follower, heartbeat(leader)));
         assertThat(holdsGrant(leader, 1, now)).as("it is still heard").isTrue();
@@ -474,9 +474,9 @@ class LeasesTest {
         assertThat(sent).isEmpty();
         assertThat(leader.idleNanos(now)).isEqualTo(TIMING.heartbeatNanos());
 
-        leader.cede(new GroupId(5), ballot(5));
-        leader.know(List.of(LEADER, FOLLOWER));
-        assertThat(heartbeat(leader).ceded()).as("what gathered meanwhile").isEmpty();
+        leader.stepDown(new GroupId(5), ballot(5));
+        leader.setNodes(List.of(LEADER, FOLLOWER));
+        assertThat(heartbeat(leader).steppedDown()).as("what gathered meanwhile").isEmpty();
     }
 
     /** An idle process of several nodes is woken once for all of them. */
@@ -524,7 +524,7 @@ class LeasesTest {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         for (int i = 1; i <= 10 * NAMED_MAX; i++) {
-            leader.cede(new GroupId(i), ballot(i));
+            leader.stepDown(new GroupId(i), ballot(i));
         }
         assertThat(exchange(leader, follower, answer(follower, heartbeat(leader)))).isEqualTo(8);
     }

@@ -33,10 +33,10 @@ class LogReplicaTest extends OneMember {
         member.group.startFrom(0, Ballot.NONE, Configuration.first(members));
         for (int waited = 0; waited < 100; waited++) {
             now += TIMING.heartbeatNanos();
-            member.leases.link(B).hear(1, now);
+            member.leases.link(B).onContact(1, now);
             member.group.onTick(now, true);
         }
-        assertThat(member.takeSent(B, GroupMessage.Inquiry.class)).isEmpty();
+        assertThat(member.takeSent(B, GroupMessage.PreVote.class)).isEmpty();
     }
 
     /** It needs no items, and copies of those take long. */
@@ -49,7 +49,7 @@ class LogReplicaTest extends OneMember {
         member.group.onPersisted(member.records, now);
         member.receive(B, new GroupMessage.Accepted(ballot, 2, 2, 2, 0));
         member.group.onFlushed(2);
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).isEqualTo(2);
         member.receive(C, new GroupMessage.Behind(ballot, 1, 0));
         assertThat(member.snapshotsNeeded).isZero();
@@ -64,8 +64,8 @@ class LogReplicaTest extends OneMember {
         member.group.loseStore();
         member.receive(B, new GroupMessage.Accept(led, 3, led, List.of(), 3, 2, 1));
         assertThat(member.group.baseLsn()).isEqualTo(2);
-        assertThat(member.group.isMadeWholeBy(1)).as("by a snapshot from before").isFalse();
-        assertThat(member.group.isMadeWholeBy(2)).isTrue();
+        assertThat(member.group.isRebuiltBy(1)).as("by a snapshot from before").isFalse();
+        assertThat(member.group.isRebuiltBy(2)).isTrue();
     }
 
     /** A former replica of its node may have helped to commit up to there. */
@@ -73,7 +73,7 @@ class LogReplicaTest extends OneMember {
     void aLogBeginsNowhereBelowWhatItsMemberMustKnow() {
         leadsWith(storing(A), storing(B), as(C, Member.Role.LOG));
         Ballot ballot = member.group.leaderBallot();
-        GroupMessage asking = new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 1);
+        GroupMessage asking = new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 1);
         member.receive(C, asking);
         assertThat(member.takeSent(C, GroupMessage.LogStart.class)).as("not committed").isEmpty();
         member.receive(B, confirmed(ballot, 1));
@@ -102,7 +102,7 @@ class LogReplicaTest extends OneMember {
         member.receive(C, confirmed(ballot, 1));
         for (int i = 0; i < 3; i++) {
             now += TIMING.retransmitNanos();
-            member.leases.link(C).hear(1, now);
+            member.leases.link(C).onContact(1, now);
             member.group.changeMembers(MEMBERS, now);
             member.group.onTick(now, true);
         }
@@ -118,7 +118,7 @@ class LogReplicaTest extends OneMember {
     void oneThatHasGotItsItemsNeedsNoSnapshot() {
         Ballot ballot = lead();
         member.receive(B, confirmed(ballot, 1));
-        member.receive(B, new GroupMessage.Unfilled(ballot));
+        member.receive(B, new GroupMessage.StoreEmpty(ballot));
         member.receive(B, confirmed(ballot, 1));
         assertThat(member.group.needsSnapshot(B)).isTrue();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 0));
@@ -179,7 +179,7 @@ class LogReplicaTest extends OneMember {
             now += TIMING.heartbeatNanos();
             if (now >= wakeAtNanos) { // A group that sleeps lets nobody write more.
                 long idleNanos = member.group.onTick(now, true);
-                wakeAtNanos = idleNanos == ReplicationGroup.ASLEEP ? end : now + idleNanos;
+                wakeAtNanos = idleNanos == ReplicationGroup.IDLE ? end : now + idleNanos;
             }
         }
         assertThat(member.group.logSizeBytes()).isBetween(bound * 3L / 4, (long) bound);

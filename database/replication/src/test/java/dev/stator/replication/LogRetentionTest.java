@@ -57,7 +57,7 @@ class LogRetentionTest extends OneMember {
     @Test
     void whereTheNodeHasNoRoomForSoManyLogsAShortOneGoesToo() {
         write(RETAINED / 2);
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).isEqualTo(2);
     }
 
@@ -67,7 +67,7 @@ class LogRetentionTest extends OneMember {
         long snapshot = member.group.baseLsn();
         member.group.snapshotBegins(C, snapshot);
         write(RETAINED);
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).as("on its way").isEqualTo(snapshot);
 
         member.group.snapshotEnds(C);
@@ -85,7 +85,7 @@ class LogRetentionTest extends OneMember {
     void theLogAboveASnapshotStaysThoughTheMemberHasIt() {
         write(RETAINED);
         long snapshot = member.group.baseLsn();
-        member.receive(C, new GroupMessage.Unfilled(ballot));
+        member.receive(C, new GroupMessage.StoreEmpty(ballot));
         assertThat(member.group.snapshotNotBelow(C)).isEqualTo(snapshot);
         member.group.snapshotBegins(C, snapshot);
         write(RETAINED);
@@ -133,9 +133,9 @@ class LogRetentionTest extends OneMember {
                 B,
                 withTheLog
                         ? new GroupMessage.LogLost(ballot, 9)
-                        : new GroupMessage.Unfilled(ballot));
+                        : new GroupMessage.StoreEmpty(ballot));
         member.group.onFlushed(1);
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).isZero();
     }
 
@@ -165,12 +165,12 @@ class LogRetentionTest extends OneMember {
         write(RETAINED);
         member.group.snapshotBegins(C, member.group.baseLsn());
         write(100);
-        assertThat(member.group.keptLog().forSnapshotBytes()).isPositive();
+        assertThat(member.group.retainedLog().forSnapshotBytes()).isPositive();
         member.group.snapshotEnds(C);
         receiveFromC(member.group.lastLsn(), member.group.lastLsn());
         write(100); // C lacks that, as any member may.
         assertThat(member.group.logSizeBytes()).isPositive();
-        assertThat(member.group.keptLog()).isEqualTo(KeptLog.NONE);
+        assertThat(member.group.retainedLog()).isEqualTo(RetainedLog.NONE);
     }
 
     @ParameterizedTest
@@ -194,7 +194,7 @@ class LogRetentionTest extends OneMember {
 
         assertThat(written).isEqualTo(CATCH_UP / RETAINED / (link.equals("steady") ? 2 : 1));
         assertThat(member.group.baseLsn()).isEqualTo(snapshot);
-        assertThat(member.group.keptLog().forSnapshotBytes())
+        assertThat(member.group.retainedLog().forSnapshotBytes())
                 .isEqualTo(member.group.logSizeBytes());
     }
 
@@ -226,7 +226,7 @@ class LogRetentionTest extends OneMember {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theLogWaitsForASnapshotToGoOnButNeitherLongNorAtAnySize(boolean grows) {
-        member.receive(C, new GroupMessage.Unfilled(ballot));
+        member.receive(C, new GroupMessage.StoreEmpty(ballot));
         write(2 * RETAINED);
         assertThat(member.group.baseLsn()).isZero();
 

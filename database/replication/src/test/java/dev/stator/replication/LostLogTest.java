@@ -30,7 +30,7 @@ class LostLogTest extends OneMember {
     @Test
     void whoHasLostItsLogNeitherPromisesNorAccepts() {
         loseLog();
-        member.receive(C, new GroupMessage.Inquiry(Ballot.NONE));
+        member.receive(C, new GroupMessage.PreVote(Ballot.NONE));
         member.receive(C, new GroupMessage.Prepare(new Ballot(1, C), 0));
         assertThat(member.sent).isEmpty();
 
@@ -47,9 +47,9 @@ class LostLogTest extends OneMember {
         loseLog();
         readmittedFrom(5);
         assertThat(member.takeSent(B, GroupMessage.Behind.class))
-                .containsExactly(new GroupMessage.Behind(LED_BY_B, GroupMessage.Behind.NOWHERE, 5));
-        assertThat(member.group.isMadeWholeBy(4)).isFalse();
-        assertThat(member.group.isMadeWholeBy(5)).isTrue();
+                .containsExactly(new GroupMessage.Behind(LED_BY_B, GroupMessage.Behind.NO_LOG, 5));
+        assertThat(member.group.isRebuiltBy(4)).isFalse();
+        assertThat(member.group.isRebuiltBy(5)).isTrue();
 
         member.group.onSnapshotInstalled(5, LED_BY_B, FIRST);
         member.group.onPersisted(member.records, now);
@@ -67,7 +67,7 @@ class LostLogTest extends OneMember {
         member.sent.clear();
         member.receive(C, accept(next, 1));
         assertThat(member.takeSent(C, GroupMessage.LogLost.class)).hasSize(1);
-        assertThat(member.group.isMadeWholeBy(100)).isFalse();
+        assertThat(member.group.isRebuiltBy(100)).isFalse();
     }
 
     @Test
@@ -75,16 +75,16 @@ class LostLogTest extends OneMember {
         loseLog();
         member.receive(B, accept(LED_BY_B, 1));
         member.receive(B, new GroupMessage.Readmission(LED_BY_B, RUN - 1, 5));
-        assertThat(member.group.isMadeWholeBy(5)).isFalse();
+        assertThat(member.group.isRebuiltBy(5)).isFalse();
     }
 
     @Test
     void whileNoLeaderIsKnownNoSnapshotDoes() {
         loseLog();
-        assertThat(member.group.isMadeWholeBy(5)).isFalse();
+        assertThat(member.group.isRebuiltBy(5)).isFalse();
         readmittedFrom(5);
         member.receive(B, new GroupMessage.Resigned(LED_BY_B));
-        assertThat(member.group.isMadeWholeBy(5)).isFalse();
+        assertThat(member.group.isRebuiltBy(5)).isFalse();
     }
 
     /** The leader of an idle group has no other reason to ask. */
@@ -152,7 +152,7 @@ class LostLogTest extends OneMember {
 
         member.receive(C, new GroupMessage.Readmission(new Ballot(0, C), RUN, 2));
 
-        assertThat(member.group.isMadeWholeBy(5)).isTrue();
+        assertThat(member.group.isRebuiltBy(5)).isTrue();
     }
 
     // ---- The leader
@@ -232,7 +232,7 @@ class LostLogTest extends OneMember {
 
         member.receive(C, new GroupMessage.Behind(ballot, 2, 1)); // Of its earlier run.
         member.group.onFlushed(1);
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
 
         assertThat(member.group.baseLsn()).isZero();
     }

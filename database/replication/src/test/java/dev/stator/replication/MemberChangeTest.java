@@ -209,7 +209,7 @@ class MemberChangeTest {
         assertThat(leader).isNotNull();
         for (SimulatedNode node : cluster.nodes) {
             if (node.takesPart() && !leader.group().configuration().has(node.id)) {
-                leader.woken().tellRemoved(node.id);
+                leader.woken().notifyRemoved(node.id);
             }
         }
     }

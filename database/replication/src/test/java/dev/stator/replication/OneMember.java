@@ -77,10 +77,10 @@ abstract class OneMember {
                     message,
                     now,
                     (_, answer) -> toNodes.add(answer),
-                    new Leases.GroupNews() {
+                    new Leases.GroupListener() {
                         @Override
-                        public void ceded(GroupBallot ceded) {
-                            group.onCeded(ceded.ballot(), now);
+                        public void steppedDown(GroupBallot ceded) {
+                            group.onSteppedDown(ceded.ballot(), now);
                         }
 
                         @Override
@@ -144,7 +144,7 @@ abstract class OneMember {
         }
 
         @Override
-        public long cuts(long toLsn) {
+        public long beforeTruncation(long toLsn) {
             return Math.min(toLsn, cutLsnMax);
         }
 
@@ -203,7 +203,7 @@ abstract class OneMember {
     /** Nobody campaigns who hears no quorum. */
     private void hearB() {
         PeerLink link = member.leases.link(B);
-        link.hear(link.peerIncarnation(), now);
+        link.onContact(link.peerIncarnation(), now);
     }
 
     /** Sends questions until somebody is asked for a promise. */
@@ -213,7 +213,7 @@ abstract class OneMember {
             now += TIMING.heartbeatNanos();
             hearB();
             member.group.onTick(now, true);
-            member.group.onMessage(B, new GroupMessage.InquiryAnswer(Ballot.NONE, false), now);
+            member.group.onMessage(B, new GroupMessage.PreVoteAnswer(Ballot.NONE, false), now);
             asked = member.takeSent(B, GroupMessage.Prepare.class);
         }
         return asked.getFirst().ballot();
@@ -225,7 +225,7 @@ abstract class OneMember {
             now += TIMING.heartbeatNanos();
             hearB();
             member.group.onTick(now, true);
-            member.receive(B, new GroupMessage.InquiryAnswer(Ballot.NONE, false));
+            member.receive(B, new GroupMessage.PreVoteAnswer(Ballot.NONE, false));
             member.takeSent(B, GroupMessage.Prepare.class)
                     .forEach(prepare ->
                             member.receive(

@@ -17,7 +17,7 @@ class RemovalTest extends OneMember {
         member.group.flush(now);
         member.group.onPersisted(member.records, now);
         member.receive(B, confirmed(ballot, 2));
-        member.group.tellRemoved(STRANGER);
+        member.group.notifyRemoved(STRANGER);
         assertThat(member.takeSent(STRANGER, GroupMessage.Removed.class))
                 .containsExactly(new GroupMessage.Removed(ballot, 2));
     }
@@ -25,7 +25,7 @@ class RemovalTest extends OneMember {
     private List<NodeId> asked() {
         List<NodeId> asked =
                 member.sent.stream()
-                        .filter(sent -> sent.message() instanceof GroupMessage.Inquiry)
+                        .filter(sent -> sent.message() instanceof GroupMessage.PreVote)
                         .map(Sent::to)
                         .toList();
         member.sent.clear();
@@ -56,7 +56,8 @@ class RemovalTest extends OneMember {
     @Test
     void whoHoldsMembersThatWereNeverCommittedHeedsALaterBallotOnly() {
         Ballot led = new Ballot(2, B);
-        LogEntry joint = new LogEntry(1, led, LogEntry.Kind.CONFIGURATION, FIRST.joinedBy(MEMBERS));
+        LogEntry joint =
+                new LogEntry(1, led, LogEntry.Kind.CONFIGURATION, FIRST.encodeJoint(MEMBERS));
         member.receive(B, new GroupMessage.Accept(led, 0, Ballot.NONE, List.of(joint), 0, 0, 1));
         member.receive(C, new GroupMessage.Removed(new Ballot(1, C), 5));
         assertThat(member.removals).isZero();

@@ -28,12 +28,12 @@ class ReplicaLogTest {
             switch (random.nextInt(20)) {
                 case 0, 1, 2 -> {
                     committedLsn = random.nextLong(committedLsn, log.lastLsn() + 1);
-                    log.pack(committedLsn, pages);
+                    log.moveToPages(committedLsn, pages);
                 }
                 case 3 -> {
                     long lsn = random.nextLong(log.baseLsn(), log.lastLsn() + 1);
                     committedLsn = Math.max(committedLsn, lsn);
-                    log.trimTo(lsn);
+                    log.truncateTo(lsn);
                     expected.removeIf(entry -> entry.lsn() <= lsn);
                 }
                 case 4 -> {
@@ -90,30 +90,30 @@ class ReplicaLogTest {
 
     @Test
     void aPackedEntryIsNoObjectAndItsPagesAreReusedAfterACut() {
-        byte[] page = pages.take();
-        pages.giveBack(page);
+        byte[] page = pages.acquire();
+        pages.release(page);
         LogEntry entry = new LogEntry(1, FIRST, LogEntry.Kind.COMMAND, new byte[100]);
         ReplicaLog log = new ReplicaLog(0, Ballot.NONE, List.of(entry));
 
-        log.pack(1, pages);
+        log.moveToPages(1, pages);
         assertThat(log.entry(1).payload()).isNotSameAs(entry.payload());
-        assertThat(pages.take()).isNotSameAs(page);
+        assertThat(pages.acquire()).isNotSameAs(page);
 
-        log.trimTo(1);
-        assertThat(Stream.generate(pages::take).limit(7).toList().getLast()).isSameAs(page);
+        log.truncateTo(1);
+        assertThat(Stream.generate(pages::acquire).limit(7).toList().getLast()).isSameAs(page);
     }
 
     @Test
     void pagesThatNoLogNeedsAreGivenUp() {
-        byte[] idle = pages.take();
-        byte[] busy = pages.take();
-        pages.giveBack(idle);
-        pages.giveBack(busy);
+        byte[] idle = pages.acquire();
+        byte[] busy = pages.acquire();
+        pages.release(idle);
+        pages.release(busy);
         pages.onTick(LogPages.UNUSED_NANOS_MAX);
-        pages.giveBack(pages.take());
+        pages.release(pages.acquire());
         pages.onTick(2 * LogPages.UNUSED_NANOS_MAX);
 
-        assertThat(pages.take()).isSameAs(busy);
-        assertThat(pages.take()).isNotSameAs(idle);
+        assertThat(pages.acquire()).isSameAs(busy);
+        assertThat(pages.acquire()).isNotSameAs(idle);
     }
 }

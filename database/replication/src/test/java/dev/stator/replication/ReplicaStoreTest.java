@@ -167,7 +167,8 @@ class ReplicaStoreTest extends OneMember {
     /** What its own log said of later members was never committed. */
     @Test
     void aSnapshotThatReplacesTheLogBringsTheMembers() {
-        LogEntry joint = new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.joinedBy(MEMBERS));
+        LogEntry joint =
+                new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.encodeJoint(MEMBERS));
         member.receive(B, new GroupMessage.Accept(LED, 0, LED, List.of(joint), 0, 0, 1));
         member.group.loseStore();
         Configuration later = new Configuration(4, LED, List.of(storing(A), storing(B)), List.of());
@@ -187,7 +188,8 @@ class ReplicaStoreTest extends OneMember {
     @Test
     void membersThatMadeWayForOtherEntriesAreNone() {
         Ballot later = new Ballot(2, C);
-        LogEntry joint = new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.joinedBy(MEMBERS));
+        LogEntry joint =
+                new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.encodeJoint(MEMBERS));
         member.receive(B, new GroupMessage.Accept(LED, 0, LED, List.of(joint), 0, 0, 1));
 
         member.receive(C, accept(later, 0, LED, 0, later));
@@ -198,7 +200,8 @@ class ReplicaStoreTest extends OneMember {
     @Test
     void aLogBeginsWithTheMembersOfItsBase() {
         List<Member> wanted = List.of(storing(A), storing(B), storing(new NodeId(0, 4)));
-        LogEntry joint = new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.joinedBy(wanted));
+        LogEntry joint =
+                new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.encodeJoint(wanted));
         member.receive(B, new GroupMessage.Accept(LED, 0, LED, List.of(joint), 1, 1, 1));
         assertThat(member.group.baseMembers()).isEqualTo(MEMBERS);
 

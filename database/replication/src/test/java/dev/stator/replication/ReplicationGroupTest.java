@@ -75,14 +75,14 @@ class ReplicationGroupTest extends OneMember {
         member.receive(B, heartbeat(1, 1, 0));
         member.sent.clear();
 
-        member.receive(C, new GroupMessage.Inquiry(Ballot.NONE));
+        member.receive(C, new GroupMessage.PreVote(Ballot.NONE));
         assertThat(member.takeSent(B, GroupMessage.Accepted.class))
                 .singleElement()
                 .matches(accepted -> accepted.ballot().equals(led));
 
         member.receive(B, new GroupMessage.Resigned(led));
-        member.receive(C, new GroupMessage.Inquiry(Ballot.NONE));
-        assertThat(member.takeSent(C, GroupMessage.InquiryAnswer.class))
+        member.receive(C, new GroupMessage.PreVote(Ballot.NONE));
+        assertThat(member.takeSent(C, GroupMessage.PreVoteAnswer.class))
                 .singleElement()
                 .matches(answer -> !answer.leaderHealthy());
     }
@@ -91,14 +91,14 @@ class ReplicationGroupTest extends OneMember {
     void aLeaderThatAsksForALeaderIsNotToldOfItself() {
         member.receive(B, accept(new Ballot(1, B), 1));
         member.receive(B, heartbeat(1, 1, 0));
-        member.receive(B, new GroupMessage.Inquiry(new Ballot(1, B)));
-        assertThat(member.takeSent(B, GroupMessage.InquiryAnswer.class))
+        member.receive(B, new GroupMessage.PreVote(new Ballot(1, B)));
+        assertThat(member.takeSent(B, GroupMessage.PreVoteAnswer.class))
                 .singleElement()
                 .matches(answer -> !answer.leaderHealthy());
-        member.receive(C, new GroupMessage.Inquiry(Ballot.NONE));
-        assertThat(member.takeSent(C, GroupMessage.InquiryAnswer.class))
+        member.receive(C, new GroupMessage.PreVote(Ballot.NONE));
+        assertThat(member.takeSent(C, GroupMessage.PreVoteAnswer.class))
                 .singleElement()
-                .matches(GroupMessage.InquiryAnswer::leaderHealthy);
+                .matches(GroupMessage.PreVoteAnswer::leaderHealthy);
     }
 
     private List<Long> confirmedTo(NodeId leader) {
@@ -335,10 +335,10 @@ class ReplicationGroupTest extends OneMember {
         List<GroupRecord> records = List.of(new GroupRecord.Checkpoint(led, 20, led, List.of()));
         member = new MemberA(true, now - TIMING.leaseNanos(), records, Limits.DEFAULT);
         member.group.loseStore();
-        member.group.tellRemoved(stranger);
+        member.group.notifyRemoved(stranger);
         assertThat(member.takeSent(stranger, GroupMessage.Removed.class)).isEmpty();
         member.group.onSnapshotInstalled(20, led, FIRST);
-        member.group.tellRemoved(stranger);
+        member.group.notifyRemoved(stranger);
         assertThat(member.takeSent(stranger, GroupMessage.Removed.class)).hasSize(1);
     }
 
@@ -424,7 +424,7 @@ class ReplicationGroupTest extends OneMember {
     }
 
     private boolean holdsLease() {
-        return member.group.hearsLeader(now);
+        return member.group.reachesLeader(now);
     }
 
     @Test
@@ -493,7 +493,7 @@ class ReplicationGroupTest extends OneMember {
         renewedBy(B, 1);
         member.group.propose(new byte[100]);
         member.group.flush(now);
-        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 0));
+        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 0));
         assertThat(member.snapshotsNeeded).isEqualTo(1);
         assertThat(acceptsAfterAPause()).allMatch(asking -> asking.entries().isEmpty());
         assertThat(member.snapshotsNeeded).as("asked for again").isEqualTo(2);
@@ -510,7 +510,7 @@ class ReplicationGroupTest extends OneMember {
     void aSnapshotIsAskedForAsOftenHoweverLongItTakes() {
         Ballot ballot = lead();
         renewedBy(B, 1);
-        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 0));
+        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 0));
         for (int waited = 0; waited < 100; waited++) {
             renewedBy(B, 1);
             member.group.onTick(now, true);
@@ -566,7 +566,7 @@ class ReplicationGroupTest extends OneMember {
         restarted.group.startFrom(0, Ballot.NONE, FIRST);
         while (now - started < TIMING.leaseNanos()) {
             restarted.group.onTick(now, true);
-            restarted.receive(B, new GroupMessage.InquiryAnswer(Ballot.NONE, false));
+            restarted.receive(B, new GroupMessage.PreVoteAnswer(Ballot.NONE, false));
             restarted.receive(C, new GroupMessage.Prepare(new Ballot(1, C), 0));
             assertThat(restarted.takeSent(C, GroupMessage.Prepare.class)).isEmpty();
             assertThat(restarted.group.leaderBallot()).isEqualTo(Ballot.NONE);
@@ -607,7 +607,7 @@ class ReplicationGroupTest extends OneMember {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 0));
         member.receive(C, new GroupMessage.Accepted(ballot, 1, 1, 0, 0));
-        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 0));
+        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 0));
         member.group.onFlushed(1);
         member.group.onTick(now, true);
         assertThat(member.group.baseLsn()).isEqualTo(0);
@@ -631,7 +631,7 @@ class ReplicationGroupTest extends OneMember {
         member.group.onTick(now, true); // Lets the log be cut.
         assertThat(member.group.onTick(now, true))
                 .as("time to the next thing to do")
-                .isEqualTo(ReplicationGroup.ASLEEP);
+                .isEqualTo(ReplicationGroup.IDLE);
     }
 
     /** Or thousands of groups would ask faster than they are answered, for ever. */
@@ -671,12 +671,12 @@ class ReplicationGroupTest extends OneMember {
         Ballot ballot = lead();
         GroupBallot left = new GroupBallot(GROUP, ballot);
         member.group.resign(now);
-        assertThat(nextHeartbeatTo(B).ceded()).containsExactly(left);
+        assertThat(nextHeartbeatTo(B).steppedDown()).containsExactly(left);
         NodeMessage.Heartbeat again = nextHeartbeatTo(B);
-        assertThat(again.ceded()).containsExactly(left);
+        assertThat(again.steppedDown()).containsExactly(left);
         member.receive(
                 B, new NodeMessage.HeartbeatAnswer(1, 2, again.sequence(), 1, true, List.of()));
-        assertThat(nextHeartbeatTo(B).ceded()).isEmpty();
+        assertThat(nextHeartbeatTo(B).steppedDown()).isEmpty();
     }
 
     /** Whoever reads at a follower after a write was answered expects to find it there. */

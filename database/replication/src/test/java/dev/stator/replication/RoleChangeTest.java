@@ -34,7 +34,7 @@ class RoleChangeTest extends OneMember {
         member.receive(B, confirmed(ballot, 1));
         member.receive(B, flushed(ballot, 2, 2));
         member.group.onFlushed(2);
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).isEqualTo(2);
         return ballot;
     }
@@ -96,13 +96,13 @@ class RoleChangeTest extends OneMember {
         member.receive(B, confirmed(ballot, 1));
         member.receive(C, flushed(ballot, 1, 1));
         member.receive(d, flushed(ballot, 1, 1));
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         member.group.propose(new byte[1]);
         member.sent.clear();
 
         member.group.flush(now);
 
-        assertThat(member.takeSent(B, GroupMessage.Accept.class).getLast().trimLsn()).isZero();
+        assertThat(member.takeSent(B, GroupMessage.Accept.class).getLast().truncateLsn()).isZero();
     }
 
     /** If A were lost, B would need a snapshot, and nobody could lead to send it. */
@@ -115,17 +115,19 @@ class RoleChangeTest extends OneMember {
         member.group.startFrom(0, Ballot.NONE, Configuration.first(members));
         Ballot ballot = lead();
         now += 2 * TIMING.leaseNanos(); // B is silent.
-        member.leases.link(d).hear(1, now);
+        member.leases.link(d).onContact(1, now);
         member.receive(C, confirmed(ballot, 1));
         member.receive(d, flushed(ballot, 1, 1));
         member.group.onFlushed(1);
 
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).isZero();
-        assertThat(member.group.keptLog()).as("it counts for the bound").isNotEqualTo(KeptLog.NONE);
+        assertThat(member.group.retainedLog())
+                .as("it counts for the bound")
+                .isNotEqualTo(RetainedLog.NONE);
 
         member.receive(B, flushed(ballot, 1, 1));
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).isEqualTo(1);
     }
 
@@ -137,7 +139,7 @@ class RoleChangeTest extends OneMember {
         ask(C_LOGS);
         assertThat(member.group.configuration().isJoint()).isTrue();
 
-        member.receive(C, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 0));
+        member.receive(C, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 0));
 
         assertThat(member.takeSent(C, GroupMessage.LogStart.class)).isEmpty();
     }
@@ -202,7 +204,7 @@ class RoleChangeTest extends OneMember {
         Ballot ballot = handItemsToC();
         member.receive(C, flushed(ballot, 3, 2));
         member.group.onPersisted(member.records, now);
-        member.receive(C, new GroupMessage.Unfilled(ballot));
+        member.receive(C, new GroupMessage.StoreEmpty(ballot));
         member.receive(C, new GroupMessage.Accepted(ballot, 4, 3, 0, 1));
 
         for (long end = now + 2 * TIMING.stallNanos(); now < end; ) {
@@ -310,7 +312,7 @@ class RoleChangeTest extends OneMember {
     void aCandidateAdoptsALogThatIsCutAboveItsStoreIfItsOwnIsAPrefix() {
         Ballot led = new Ballot(1, C);
         member.receive(C, accept(led, 0, Ballot.NONE, 0, led, led, led));
-        member.group.onCeded(led, now);
+        member.group.onSteppedDown(led, now);
         Ballot ballot = campaign();
         member.group.onPersisted(member.records, now);
 
@@ -324,14 +326,14 @@ class RoleChangeTest extends OneMember {
     void aCandidateAdoptsNoSuchLogThatEndsInAnotherBallot() {
         Ballot led = new Ballot(1, C);
         member.receive(C, accept(led, 0, Ballot.NONE, 0, led, led, led));
-        member.group.onCeded(led, now);
+        member.group.onSteppedDown(led, now);
         Ballot ballot = campaign();
         member.group.onPersisted(member.records, now);
 
         member.receive(B, new GroupMessage.Promise(ballot, 4, new Ballot(1, new NodeId(0, 4)), 2));
 
         assertThat(member.takeSent(B, GroupMessage.Fetch.class)).isEmpty();
-        assertThat(member.group.campaigns()).isFalse();
+        assertThat(member.group.isCandidate()).isFalse();
     }
 
     @Test
@@ -344,7 +346,7 @@ class RoleChangeTest extends OneMember {
 
         member.group.onFlushed(3);
         member.receive(B, flushed(ballot, 3, 3));
-        member.group.leaveBehind(now);
+        member.group.forceTruncation(now);
 
         assertThat(member.group.baseLsn()).isEqualTo(2);
     }

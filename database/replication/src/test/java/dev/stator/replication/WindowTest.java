@@ -56,7 +56,7 @@ class WindowTest extends OneMember {
         assertThat(link.inFlightBytes).isZero();
 
         propose(2);
-        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NOWHERE, 0));
+        member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 0));
         assertThat(link.inFlightBytes).as("it gets a snapshot").isZero();
 
         assertThat(member.leases.link(C).inFlightBytes).isPositive();

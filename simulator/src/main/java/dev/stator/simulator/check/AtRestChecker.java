@@ -7,7 +7,7 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.PartitionState;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StorePosition;
@@ -93,7 +93,7 @@ public final class AtRestChecker {
             if (first.isPresent() && !first.get().digest().equals(memDs.get().digest())) {
                 return Optional.of("the MemDS of " + node.name() + " knows something else");
             }
-            if (memDs.get().firstOutlines(memDs.get().tableCount()).stream()
+            if (memDs.get().firstHeaders(memDs.get().tableCount()).stream()
                     .anyMatch(TableDescriptor::isClosed)) {
                 return Optional.of(
                         "the MemDS of " + node.name() + " knows a table that is being restored");
@@ -108,7 +108,7 @@ public final class AtRestChecker {
                         first.get()
                                 .find(
                                         new TableId(group.tableId()),
-                                        new Spot.At(group.range().from()))
+                                        new PartitionSelector.At(group.range().from()))
                                 .flatMap(PartitionRoute::leader);
                 if (told.isEmpty() || !leads(cluster.node(told.get()), group.group())) {
                     return Optional.of(
@@ -124,7 +124,7 @@ public final class AtRestChecker {
     }
 
     private static List<TableDescriptor> tablesOf(MemDs memDs) {
-        return memDs.firstOutlines(memDs.tableCount()).stream()
+        return memDs.firstHeaders(memDs.tableCount()).stream()
                 .map(table -> memDs.find(table.accountId(), table.name()).orElseThrow())
                 .toList();
     }
@@ -202,7 +202,7 @@ public final class AtRestChecker {
                 if (node.isVoid(group) && cluster.keepsLogReplica(groups.get(group))) {
                     continue;
                 }
-                if (position.getValue().isVoid()) {
+                if (position.getValue().isNoStore()) {
                     return Optional.of(
                             "the store of %s has a part of a snapshot of group %s"
                                     .formatted(node.name(), group));

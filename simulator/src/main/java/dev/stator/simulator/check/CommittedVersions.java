@@ -1,6 +1,6 @@
 package dev.stator.simulator.check;
 
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.store.StoreWrite;
@@ -34,7 +34,7 @@ final class CommittedVersions implements CommittedWrites {
         long writeId =
                 switch (write) {
                     case StoreWrite.Put(var _, StoreValue value) ->
-                            ItemForm.writeId(StoredItem.parse(value).item());
+                            WorkloadItems.writeId(StoredItem.parse(value).item());
                     case StoreWrite.Delete _ -> 0;
                 };
         versions.computeIfAbsent(

@@ -1,7 +1,7 @@
 package dev.stator.simulator.check;
 
 import dev.stator.model.history.ItemKey;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.CommittedVersions.Version;
 import dev.stator.simulator.engine.RareEvent;
@@ -42,7 +42,7 @@ public final class EventualReadChecker {
     }
 
     /** A read that was called at this time has ended just now. */
-    public void read(ItemKey key, byte[] storeKey, Sighting seen, long calledNanos) {
+    public void read(ItemKey key, byte[] storeKey, ObservedItem seen, long calledNanos) {
         reads++;
         List<Version> all = versions.of(storeKey);
         int index = CommittedVersions.lastIndexOf(all, seen.writeId());

@@ -1,9 +1,9 @@
 package dev.stator.simulator.check;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.store.StoreWrite;
@@ -144,10 +144,10 @@ public final class ExpiryChecker implements CommittedWrites {
         }
         if (write instanceof StoreWrite.Put(var _, StoreValue value)) {
             Item item = StoredItem.parse(value).item();
-            ItemImage image = ItemForm.image(item);
+            ItemImage image = WorkloadItems.image(item);
             Version version =
                     new Version(
-                            ItemForm.key(tableName, item),
+                            WorkloadItems.key(tableName, item),
                             item,
                             image.token().orElseThrow(),
                             image.count().orElse(0),
@@ -263,7 +263,7 @@ public final class ExpiryChecker implements CommittedWrites {
             }
             return;
         }
-        long token = ItemForm.image(removed.get()).token().orElseThrow();
+        long token = WorkloadItems.image(removed.get()).token().orElseThrow();
         if (!(byService ? expired : askedFor).contains(token)) {
             violations.add(
                     Property.TIME_TO_LIVE,

@@ -1,6 +1,6 @@
 package dev.stator.simulator.check;
 
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
@@ -96,7 +96,7 @@ public final class ExpiryOrderChecker {
                         StoreKey.itemsOf(group.tableId(), group.range()),
                         (key, value) -> {
                             long seconds =
-                                    ItemForm.image(StoredItem.parse(value).item())
+                                    WorkloadItems.image(StoredItem.parse(value).item())
                                             .count()
                                             .orElse(0);
                             PlacementKey item = StoreKey.placementKey(key);

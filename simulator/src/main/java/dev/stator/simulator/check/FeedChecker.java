@@ -11,7 +11,7 @@ import dev.stator.protocol.format.ChangeRecord;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.ReplicaRecord;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
@@ -57,7 +57,7 @@ final class FeedChecker {
         private long committedLsn;
 
         // Of a table:
-        private Optional<TableCatalog> catalog = Optional.empty();
+        private Optional<TableMetadata> catalog = Optional.empty();
         private final List<Owed> owed = new ArrayList<>();
 
         /** Of an index, by the partition of its table. */
@@ -74,7 +74,7 @@ final class FeedChecker {
         }
 
         List<SecondaryIndex.Global> indexes() {
-            return catalog.map(TableCatalog::kept).orElse(List.of());
+            return catalog.map(TableMetadata::kept).orElse(List.of());
         }
     }
 
@@ -132,11 +132,11 @@ final class FeedChecker {
 
     private void committed(Partition partition, LogEntry entry) {
         switch (CommandCodec.decode(entry.payload())) {
-            case Command.TableDefined(TableCatalog catalog, var _) ->
+            case Command.TableDefined(TableMetadata catalog, var _) ->
                     define(partition, Optional.of(catalog));
             case Command.SplitOff split -> split(partition, entry.lsn(), split);
             case Command.IndexChanges changes -> taken(partition, changes);
-            case Command.RecordsTrimmed(long upToLsn, var _) ->
+            case Command.RecordsTruncated(long upToLsn, var _) ->
                     partition.owed.stream()
                             .filter(change -> change.lsn() <= upToLsn)
                             .findFirst()
@@ -149,7 +149,7 @@ final class FeedChecker {
         }
     }
 
-    private static void define(Partition partition, Optional<TableCatalog> catalog) {
+    private static void define(Partition partition, Optional<TableMetadata> catalog) {
         partition.catalog = catalog;
         List<TableId> kept =
                 partition.indexes().stream().map(index -> index.placement().id()).toList();
@@ -165,11 +165,11 @@ final class FeedChecker {
                                 split.range(),
                                 split.members()));
         child.committedLsn = lsn;
-        child.catalog = split.catalog();
+        child.catalog = split.metadata();
         child.positions.putAll(parent.positions);
         partitions.put(split.child(), child);
         parent.splitOff.add(split.range());
-        define(parent, split.catalog());
+        define(parent, split.metadata());
     }
 
     private static void owe(Partition source, ChangeRecord record) {

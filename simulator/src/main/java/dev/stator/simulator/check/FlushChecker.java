@@ -61,7 +61,7 @@ final class FlushChecker {
     private record Cut(Ballot ballot, long lsn) {}
 
     /** The last chunk of a snapshot, by the answer that takes it. */
-    private record LastChunk(NodeId sender, SnapshotMessage.SnapshotTaken answer) {}
+    private record LastChunk(NodeId sender, SnapshotMessage.ChunkAcknowledged answer) {}
 
     private final class Watch implements ShardWatch {
         private final SimulatedNode node;
@@ -112,7 +112,7 @@ final class FlushChecker {
                         group,
                         "gives its change log LSN %d without %d".formatted(entry.lsn(), previous));
             }
-            if (StreamEntry.isTold(entry)) {
+            if (StreamEntry.isStreamed(entry)) {
                 told.computeIfAbsent(group, _ -> new TreeSet<>()).add(entry.lsn());
             }
             keptFrom(group, entry.lsn());
@@ -138,7 +138,7 @@ final class FlushChecker {
         public void arriving(Envelope envelope) {
             if (envelope.message() instanceof SnapshotMessage.SnapshotChunk chunk && chunk.last()) {
                 var answer =
-                        new SnapshotMessage.SnapshotTaken(
+                        new SnapshotMessage.ChunkAcknowledged(
                                 chunk.group(), chunk.snapshotId(), chunk.index());
                 snapshotLsns.put(new LastChunk(envelope.from().node(), answer), chunk.lsn());
             }
@@ -150,11 +150,11 @@ final class FlushChecker {
                 case Message.Replication(var group, GroupMessage.Accepted accepted) ->
                         checkFlushed(group, accepted.flushedLsn(), "reports a flush");
                 case Message.Replication(var group, GroupMessage.Behind behind)
-                        when behind.tryFromLsn() != GroupMessage.Behind.NOWHERE ->
+                        when behind.tryFromLsn() != GroupMessage.Behind.NO_LOG ->
                         checkFlushed(group, behind.flushedLsn(), "reports a flush");
                 case Message.Replication(var group, GroupMessage.Accept accept) ->
                         checkCut(group, accept);
-                case SnapshotMessage.SnapshotTaken taken -> {
+                case SnapshotMessage.ChunkAcknowledged taken -> {
                     Long lsn = snapshotLsns.remove(new LastChunk(envelope.to().node(), taken));
                     if (lsn != null) {
                         checkFlushed(taken.group(), lsn, "takes a snapshot");
@@ -189,7 +189,7 @@ final class FlushChecker {
 
         /** A leader begins with its own base, which a snapshot may have put anywhere. */
         private void checkCut(GroupId group, GroupMessage.Accept accept) {
-            long lsn = accept.trimLsn();
+            long lsn = accept.truncateLsn();
             Cut before = cuts.put(group, new Cut(accept.ballot(), lsn));
             if (before == null
                     || !before.ballot().equals(accept.ballot())

@@ -111,7 +111,7 @@ final class GrantChecker implements ShardWatch {
         switch (envelope.message()) {
             case Message.BetweenNodes(NodeMessage.Heartbeat heartbeat) -> {
                 peer(from).incarnation = Math.max(peer(from).incarnation, heartbeat.incarnation());
-                heartbeat.ceded().forEach(ceded -> ceded(ceded.group(), ceded.ballot()));
+                heartbeat.steppedDown().forEach(ceded -> ceded(ceded.group(), ceded.ballot()));
             }
             case Message.BetweenNodes(NodeMessage.HeartbeatAnswer answer) ->
                     answered(peer(from), answer);
@@ -141,19 +141,19 @@ final class GrantChecker implements ShardWatch {
 
     private void arriving(NodeId from, GroupId group, GroupMessage message) {
         switch (message) {
-            case GroupMessage.Accepted accepted when accepted.grantIncarnation() != 0 ->
+            case GroupMessage.Accepted accepted when accepted.leaseIncarnation() != 0 ->
                     peer(from)
                             .countedIn
                             .merge(
                                     new NodeMessage.GroupBallot(group, accepted.ballot()),
-                                    accepted.grantIncarnation(),
+                                    accepted.leaseIncarnation(),
                                     Math::max);
             case GroupMessage.Accept accept
                     when accept.ballot().isAbove(following(group).leader) -> {
                 following(group).leader = accept.ballot();
                 following(group).leaderIncarnation = accept.incarnation();
             }
-            case GroupMessage.Resigned _, GroupMessage.HandedOver _ ->
+            case GroupMessage.Resigned _, GroupMessage.LeadershipTransfer _ ->
                     ceded(group, message.ballot());
             default -> {}
         }
@@ -178,7 +178,7 @@ final class GrantChecker implements ShardWatch {
                     peer(to).given = new Grant(answer.leaderIncarnation(), nowNanos());
             case Message.Replication(var group, GroupMessage.Accepted accepted) -> {
                 Following known = following(group);
-                if (accepted.grantIncarnation() != 0 && accepted.ballot().equals(known.leader)) {
+                if (accepted.leaseIncarnation() != 0 && accepted.ballot().equals(known.leader)) {
                     known.countedIn = known.leader;
                     known.countedIncarnation = known.leaderIncarnation;
                 }

@@ -270,7 +270,8 @@ public final class GrayFailureChecker {
         }
         SimulatedNode from = cluster.node(envelope.from().node());
         if (envelope.message()
-                        instanceof Message.Replication(GroupId id, GroupMessage.HandedOver handed)
+                        instanceof
+                        Message.Replication(GroupId id, GroupMessage.LeadershipTransfer handed)
                 && handed.ballot().owner().equals(from.id())) {
             handedOver(group(id), handed);
         } else if (envelope.message()
@@ -288,9 +289,9 @@ public final class GrayFailureChecker {
         writes.routed(envelope, next, isRisked, nowNanos());
         if (isRisked
                 && envelope.message() instanceof Message.PartitionCall call
-                && call.waiter().isClient()
+                && call.tenant().isClient()
                 && isLedInFlickeringZone(groups.get(call.group()))) {
-            long leftNanos = TimeUnit.MILLISECONDS.toNanos(call.waiter().timeLeftMillis());
+            long leftNanos = TimeUnit.MILLISECONDS.toNanos(call.tenant().timeLeftMillis());
             flickeringCalls.add(new FlickeringCall(envelope.from().node(), nowNanos() + leftNanos));
         }
     }
@@ -307,7 +308,7 @@ public final class GrayFailureChecker {
         writes.routerReceived(envelope);
     }
 
-    private void handedOver(Group group, GroupMessage.HandedOver handed) {
+    private void handedOver(Group group, GroupMessage.LeadershipTransfer handed) {
         if (handed.ballot().isAbove(group.handedOver)) {
             group.handedOver = handed.ballot();
             group.formerLeaders.add(handed.ballot().owner());

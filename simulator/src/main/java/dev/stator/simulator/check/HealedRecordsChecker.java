@@ -102,7 +102,7 @@ public final class HealedRecordsChecker {
 
         @Override
         public boolean visit(LogEntry entry, long writtenMillis) {
-            if (StreamEntry.isTold(entry)) {
+            if (StreamEntry.isStreamed(entry)) {
                 lsns.add(entry.lsn());
             }
             return true;

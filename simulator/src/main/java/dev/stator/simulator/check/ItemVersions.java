@@ -4,11 +4,11 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.format.Dating;
 import dev.stator.protocol.format.PartitionState;
 import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.store.StoreWrite;
@@ -42,14 +42,14 @@ final class ItemVersions implements ShardWatch {
      * @param dating the time from which it counts, if that is not its timestamp
      */
     private record Version(
-            @Nullable StoreValue value, long maxDeleteMicros, boolean isExact, Dating dating) {}
+            @Nullable StoreValue value, long maxDeleteMicros, boolean isExact, TimeRecord dating) {}
 
     private record EntryName(long group, long lsn, Ballot ballot) {}
 
     private final Map<TableId, NavigableMap<PlacementKey, List<Version>>> tables = new HashMap<>();
     private final Map<Long, Long> maxDeleteMicros = new HashMap<>();
 
-    private final Map<EntryName, Dating> datings = new HashMap<>();
+    private final Map<EntryName, TimeRecord> datings = new HashMap<>();
 
     @Override
     public void written(GroupId group, ReplicaRecord record) {
@@ -66,7 +66,7 @@ final class ItemVersions implements ShardWatch {
     private void noteDating(GroupId group, LogEntry entry) {
         BinaryReader reader = new BinaryReader(entry.payload());
         var _ = CommandCodec.read(reader);
-        Dating dating = CommandCodec.readDating(reader);
+        TimeRecord dating = CommandCodec.readTimeRecord(reader);
         if (dating.isPresent()) {
             datings.put(new EntryName(group.value(), entry.lsn(), entry.ballot()), dating);
         }
@@ -76,10 +76,10 @@ final class ItemVersions implements ShardWatch {
     void committed(StoreBatch batch) {
         PartitionState state = PartitionState.decode(batch.state());
         long highest = state.maxDeleteMicros();
-        Dating dating =
+        TimeRecord dating =
                 datings.getOrDefault(
                         new EntryName(batch.groupId(), batch.appliedLsn(), state.appliedBallot()),
-                        Dating.NONE);
+                        TimeRecord.NONE);
         Long before = maxDeleteMicros.put(batch.groupId(), highest);
         boolean isRaised = before != null && highest > before;
         long deletes =

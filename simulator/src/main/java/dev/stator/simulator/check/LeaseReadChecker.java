@@ -1,7 +1,7 @@
 package dev.stator.simulator.check;
 
 import dev.stator.model.history.ItemKey;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
 import dev.stator.simulator.check.CommittedVersions.Version;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ public final class LeaseReadChecker {
     }
 
     /** A consistent read that was called at this time has ended now. */
-    public void read(ItemKey key, byte[] storeKey, Sighting seen, Times times) {
+    public void read(ItemKey key, byte[] storeKey, ObservedItem seen, Times times) {
         if (!guarantees.readsAreCurrent(times.calledNanos())) {
             return;
         }

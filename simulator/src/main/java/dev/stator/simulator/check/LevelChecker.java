@@ -109,9 +109,9 @@ public final class LevelChecker implements ShardWatch {
                     MetadataMessage.CompareRoutes _,
                     MetadataMessage.RoutesCompared _,
                     MetadataMessage.PushNodes _,
-                    MetadataMessage.ProgressTold _,
-                    Message.Replication(var _, GroupMessage.HandedOver _),
-                    Message.Replication(var _, GroupMessage.Unfilled _) ->
+                    MetadataMessage.ProgressReported _,
+                    Message.Replication(var _, GroupMessage.LeadershipTransfer _),
+                    Message.Replication(var _, GroupMessage.StoreEmpty _) ->
                     true;
             default -> false;
         };
@@ -134,7 +134,7 @@ public final class LevelChecker implements ShardWatch {
         StorePosition position = new StorePosition(batch.appliedLsn(), batch.state());
         if (!SnapshotCursor.at(position).isStart()) {
             check(5, () -> "the cursor of a snapshot");
-        } else if (!position.isVoid() && batch.state().length > 0) {
+        } else if (!position.isNoStore() && batch.state().length > 0) {
             PartitionState state = PartitionState.decode(batch.state());
             check(
                     StoredLevels.ofState(state),

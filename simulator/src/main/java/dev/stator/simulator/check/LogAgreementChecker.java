@@ -1,7 +1,7 @@
 package dev.stator.simulator.check;
 
 import dev.stator.model.AttributeValue;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
@@ -140,7 +140,7 @@ public final class LogAgreementChecker {
         }
         long table = ByteBuffer.wrap(write.key()).getLong();
         if (write instanceof StoreWrite.Put(var _, StoreValue value)) {
-            AttributeValue key = StoredItem.parse(value).item().get(ItemForm.PARTITION_KEY);
+            AttributeValue key = StoredItem.parse(value).item().get(WorkloadItems.PARTITION_KEY);
             if (key == null || key.equals(new AttributeValue.S("mappings"))) {
                 ignored.add(table);
             }

@@ -3,9 +3,9 @@ package dev.stator.simulator.check;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.StoreValue;
@@ -97,10 +97,10 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
 
     private Current put(Current before, StoredItem stored) {
         Item item = stored.item();
-        ItemImage image = ItemForm.image(item);
-        long writeId = ItemForm.writeId(item);
+        ItemImage image = WorkloadItems.image(item);
+        long writeId = WorkloadItems.writeId(item);
         Called called = calls.get(writeId);
-        if (called == null || !ItemForm.isOf(called.key, item)) {
+        if (called == null || !WorkloadItems.isOf(called.key, item)) {
             violations.add(
                     Property.PREFIX_EVALUATION,
                     "the log holds " + image + " by write " + writeId + " of nobody");

@@ -4,24 +4,24 @@ import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.NodeCall;
-import dev.stator.model.admin.WatchCall;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminRequest.ForwardedRead;
-import dev.stator.protocol.admin.AdminRequest.ForwardedToWatch;
+import dev.stator.protocol.admin.AdminRequest.ForwardedToMonitor;
 import dev.stator.protocol.admin.AdminRequest.ForwardedWrite;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.AdminMessage;
 import dev.stator.protocol.messages.CanaryMessage;
-import dev.stator.protocol.messages.HealingMessage;
 import dev.stator.protocol.messages.IndexMessage;
 import dev.stator.protocol.messages.MembershipMessage;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.SnapshotMessage;
 import dev.stator.protocol.messages.SplitMessage;
+import dev.stator.protocol.messages.StreamRepairMessage;
 import dev.stator.protocol.messages.ThrottlingMessage;
 import dev.stator.protocol.messages.TokenMessage;
 import dev.stator.protocol.partitions.ReplicaReport;
@@ -59,26 +59,26 @@ final class ReleasedMessages {
                     Message.ReplicaHosted _,
                     Message.DropReplica _,
                     Message.ReplicaDropped _,
-                    SnapshotMessage.SnapshotTaken _,
+                    SnapshotMessage.ChunkAcknowledged _,
                     IndexMessage.DefineTable _,
-                    IndexMessage.TakeChanges _,
-                    IndexMessage.ChangesTaken _,
-                    IndexMessage.ChangesNotTaken _ ->
+                    IndexMessage.ApplyChanges _,
+                    IndexMessage.ChangesApplied _,
+                    IndexMessage.ChangesRefused _ ->
                     1;
-            case Message.Bundle _,
+            case Message.MessageBatch _,
                     SnapshotMessage.SnapshotOffer _,
                     SnapshotMessage.SnapshotWanted _,
                     SnapshotMessage.SnapshotRefused _,
                     SnapshotMessage.SenderBusy _,
                     IndexMessage.EndStreamShard _,
                     IndexMessage.AskLog _,
-                    IndexMessage.LogTold _,
+                    IndexMessage.LogEntries _,
                     IndexMessage.ListEntries _,
                     IndexMessage.EntriesListed _,
                     MembershipMessage.ChangeMembers _,
                     MembershipMessage.JoinGroup _,
-                    MembershipMessage.TellRemoved _,
-                    SplitMessage.FindingsTold _,
+                    MembershipMessage.NotifyRemoved _,
+                    SplitMessage.FindingsReported _,
                     SplitMessage.SplitPartition _,
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
@@ -91,16 +91,16 @@ final class ReleasedMessages {
                     ThrottlingMessage.PeaksSeen _,
                     TokenMessage.AskTokens _,
                     TokenMessage.GrantTokens _,
-                    CanaryMessage.Presence _,
-                    CanaryMessage.Objection _,
+                    CanaryMessage.CanaryStatus _,
+                    CanaryMessage.WithdrawalVote _,
                     IndexMessage.FindEntries _,
                     SnapshotMessage.RowsWanted _,
                     SnapshotMessage.RowsFound _ ->
                     9;
-            case HealingMessage.RecordsWanted _,
-                    HealingMessage.RecordsFound _,
-                    HealingMessage.AskNeed _,
-                    HealingMessage.NeedTold _,
+            case StreamRepairMessage.RecordsWanted _,
+                    StreamRepairMessage.RecordsFound _,
+                    StreamRepairMessage.AskNeed _,
+                    StreamRepairMessage.NeedReported _,
                     Message.CredentialsDigest _ ->
                     10;
             default -> UNRELEASED;
@@ -112,8 +112,8 @@ final class ReleasedMessages {
             case GroupMessage.Accept _,
                     GroupMessage.Accepted _,
                     GroupMessage.Behind _,
-                    GroupMessage.Inquiry _,
-                    GroupMessage.InquiryAnswer _,
+                    GroupMessage.PreVote _,
+                    GroupMessage.PreVoteAnswer _,
                     GroupMessage.Prepare _,
                     GroupMessage.Promise _,
                     GroupMessage.Refusal _,
@@ -125,9 +125,9 @@ final class ReleasedMessages {
                     GroupMessage.Readmission _,
                     GroupMessage.Removed _,
                     GroupMessage.Left _,
-                    GroupMessage.Unfilled _,
+                    GroupMessage.StoreEmpty _,
                     GroupMessage.LogStart _,
-                    GroupMessage.HandedOver _ ->
+                    GroupMessage.LeadershipTransfer _ ->
                     8;
             default -> UNRELEASED;
         };
@@ -141,15 +141,15 @@ final class ReleasedMessages {
                     MetadataMessage.PartitionFound _,
                     MetadataMessage.PushRoutes _,
                     MetadataMessage.PushTables _,
-                    MetadataMessage.TablesTaken _,
+                    MetadataMessage.TablesApplied _,
                     MetadataMessage.ReplicasHeld _,
                     MetadataMessage.ContentsCounted _ ->
                     1;
             case MetadataMessage.PushNodes _,
-                    MetadataMessage.ProgressTold _,
+                    MetadataMessage.ProgressReported _,
                     MetadataMessage.AskUsage _,
-                    MetadataMessage.UsageTold _,
-                    MetadataMessage.PushPieces _,
+                    MetadataMessage.UsageReported _,
+                    MetadataMessage.PushChunks _,
                     MetadataMessage.FindGroup _,
                     MetadataMessage.GroupFound _,
                     MetadataMessage.CompareRoutes _,
@@ -212,8 +212,8 @@ final class ReleasedMessages {
                     AdminRequest.ChangeRecovery _,
                     AdminRequest.RestoreTable _,
                     AdminRequest.RestoreCluster _,
-                    AdminRequest.StartTransfer _,
-                    AdminRequest.ListTransfers _,
+                    AdminRequest.StartImportExport _,
+                    AdminRequest.ListImportExports _,
                     AdminRequest.CreateBackup _,
                     AdminRequest.DescribeBackup _,
                     AdminRequest.ListBackups _,
@@ -229,14 +229,14 @@ final class ReleasedMessages {
                     AdminRequest.ChangeStreamPolicy _,
                     AdminRequest.CountReplicas _,
                     AdminRequest.DescribeReplicas _,
-                    AdminRequest.NoteEvent _,
+                    AdminRequest.RecordEvent _,
                     AdminRequest.DescribeHistory _,
                     ForwardedWrite(JobCall.RestoreArchivedTable _),
                     ForwardedWrite(JobCall.CancelJob _),
                     ForwardedRead(JobCall.ListJobs _),
                     ForwardedRead(GroupCall.DescribeHeat _),
                     ForwardedRead(ArchiveCall.DescribeArchive _),
-                    ForwardedToWatch(WatchCall.ListAlarms _),
+                    ForwardedToMonitor(MonitorCall.ListAlarms _),
                     AdminRequest.DescribeScrubs _ ->
                     9;
             default -> ofRequestAfterNine(request);
@@ -253,9 +253,9 @@ final class ReleasedMessages {
                     ForwardedRead(ControlCall.ListLosses _),
                     ForwardedRead(ControlCall.ListRemarks _),
                     ForwardedWrite(ControlCall.AcceptLoss _),
-                    ForwardedToWatch(WatchCall.DescribeDiagnostics _),
-                    ForwardedToWatch(WatchCall.DescribeNodeMetrics _),
-                    ForwardedToWatch(WatchCall.DescribeTableMetrics _) ->
+                    ForwardedToMonitor(MonitorCall.DescribeDiagnostics _),
+                    ForwardedToMonitor(MonitorCall.DescribeNodeMetrics _),
+                    ForwardedToMonitor(MonitorCall.DescribeTableMetrics _) ->
                     10;
             default -> UNRELEASED;
         };
@@ -264,7 +264,7 @@ final class ReleasedMessages {
     private static int ofChange(TableChange change) {
         return switch (change) {
             case TableChange.Capacity _,
-                    TableChange.Warmth _,
+                    TableChange.WarmCapacity _,
                     TableChange.IndexLimits _,
                     TableChange.DeletionProtection _,
                     TableChange.StorageClass _,
@@ -295,7 +295,7 @@ final class ReleasedMessages {
                     PartitionResponse.Refused _,
                     PartitionResponse.Finished _,
                     PartitionResponse.Conflict _,
-                    PartitionResponse.Untimely _,
+                    PartitionResponse.TimestampRejected _,
                     PartitionResponse.GotVersion _,
                     PartitionResponse.NotLeader _,
                     PartitionResponse.NotHere _,
@@ -344,7 +344,7 @@ final class ReleasedMessages {
                     AdminResponse.ClusterPlan _,
                     AdminResponse.Jobs _,
                     AdminResponse.ThrottlingInForce _,
-                    AdminResponse.Transfers _,
+                    AdminResponse.ImportExports _,
                     AdminResponse.Backups _,
                     AdminResponse.NamedStream _,
                     AdminResponse.Tags _,

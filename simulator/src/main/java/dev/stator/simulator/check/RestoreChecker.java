@@ -3,14 +3,14 @@ package dev.stator.simulator.check;
 import dev.stator.model.Item;
 import dev.stator.model.history.History;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.engine.Simulation;
@@ -117,9 +117,9 @@ public final class RestoreChecker {
         Map<ItemKey, Long> counts = new HashMap<>();
         for (Item item : items) {
             hashes.put(source.key().placementKey(item), item.hashCode());
-            ItemKey key = ItemForm.key(source.name(), item);
+            ItemKey key = WorkloadItems.key(source.name(), item);
 
-            counts.put(key, ItemForm.image(item).count().orElse(0));
+            counts.put(key, WorkloadItems.image(item).count().orElse(0));
         }
         long agoMillis = WallClock.trueMillis(simulation) - atMillis;
         long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
@@ -152,8 +152,8 @@ public final class RestoreChecker {
 
     private static Restored restoredOf(String what, TableDescriptor source, List<Item> items) {
         Map<ItemKey, Long> writes = new HashMap<>();
-        items.forEach(
-                item -> writes.put(ItemForm.key(source.name(), item), ItemForm.writeId(item)));
+        items.forEach(item ->
+                writes.put(WorkloadItems.key(source.name(), item), WorkloadItems.writeId(item)));
         return new Restored(what, source.name(), writes);
     }
 
@@ -190,7 +190,7 @@ public final class RestoreChecker {
     private static long latestCallNanos(long nanos) {
         return isOfSlowClocks(nanos)
                 ? Long.MAX_VALUE
-                : nanos + TimeUnit.MICROSECONDS.toNanos(Dating.TOLERANCE_MICROS);
+                : nanos + TimeUnit.MICROSECONDS.toNanos(TimeRecord.TOLERANCE_MICROS);
     }
 
     /** Judges all copies, in a history whose timestamps tell the time within this skew. */

@@ -6,8 +6,8 @@ import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.api.shapes.SearchVectorsResponse;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.VectorSchema;
@@ -53,11 +53,11 @@ public record Search(
         SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
         if (schema().hash().isPresent()) {
             terms.add(TENANT + " = :tenant");
-            values.put(":tenant", ItemForm.token(tenant));
+            values.put(":tenant", WorkloadItems.token(tenant));
         }
         if (priceMax.isPresent()) {
             terms.add(PRICE + " <= :price");
-            values.put(":price", ItemForm.number(priceMax.getAsInt()));
+            values.put(":price", WorkloadItems.number(priceMax.getAsInt()));
         }
         return new SearchVectorsRequest(
                 table,
@@ -68,9 +68,9 @@ public record Search(
                 ReadProjection.of(
                         String.join(
                                 ", ",
-                                ItemForm.PARTITION_KEY,
-                                ItemForm.SORT_KEY,
-                                ItemForm.WRITE,
+                                WorkloadItems.PARTITION_KEY,
+                                WorkloadItems.SORT_KEY,
+                                WorkloadItems.WRITE,
                                 VECTOR,
                                 TENANT,
                                 PRICE)),
@@ -92,17 +92,17 @@ public record Search(
         Map<Long, Item> byWrite = new HashMap<>();
         possible.stream()
                 .filter(this::matches)
-                .forEach(item -> byWrite.put(ItemForm.writeId(item), item));
+                .forEach(item -> byWrite.put(WorkloadItems.writeId(item), item));
         Set<ItemKey> found = new HashSet<>();
         double last = Double.NEGATIVE_INFINITY;
         for (SearchVectorsResponse.Result result : answer.results()) {
-            Item item = byWrite.get(ItemForm.writeId(result.item()));
+            Item item = byWrite.get(WorkloadItems.writeId(result.item()));
             double distance =
                     schema().distance() == DistanceFunction.DOT_PRODUCT
                             ? -result.score()
                             : result.score();
             if (item == null
-                    || !ItemForm.isOf(keyOf(item), result.item())
+                    || !WorkloadItems.isOf(keyOf(item), result.item())
                     || !Arrays.equals(vectorOf(item), vectorOf(result.item()))) {
                 return Optional.of(this + " returns what is not there: " + Words.of(result.item()));
             }
@@ -133,12 +133,13 @@ public record Search(
     }
 
     private ItemKey keyOf(Item item) {
-        return ItemForm.key(index.name(), item);
+        return WorkloadItems.key(index.name(), item);
     }
 
     private boolean matches(Item item) {
         return vectorOf(item).length == vector.size()
-                && (schema().hash().isEmpty() || ItemForm.token(tenant).equals(item.get(TENANT)))
+                && (schema().hash().isEmpty()
+                        || WorkloadItems.token(tenant).equals(item.get(TENANT)))
                 && (priceMax.isEmpty()
                         || (item.get(PRICE) instanceof AttributeValue.N price
                                 && floatOf(price) <= priceMax.getAsInt()));

@@ -97,7 +97,7 @@ public final class SerializabilityChecker {
             int made = made(transaction);
             int asked = transaction.writes().size();
             boolean fits =
-                    switch (transaction.ending()) {
+                    switch (transaction.completion()) {
                         case DONE -> made == asked;
                         case NOT_DONE -> made == 0;
                         case UNKNOWN -> made == asked || made == 0;
@@ -137,7 +137,7 @@ public final class SerializabilityChecker {
             for (Transaction transaction : transactions) {
                 boolean tookEffect =
                         transaction.writes().isEmpty()
-                                ? transaction.ending() == Transaction.Ending.DONE
+                                ? transaction.completion() == Transaction.Completion.DONE
                                 : made(transaction) > 0;
                 if (tookEffect) {
                     int node = nodes.size();

@@ -29,7 +29,7 @@ final class StoredLevels {
             case ReplicaRecord.Hosted hosted ->
                     hosted.keptLsn() > 0 ? 11 : ofProgress(hosted.state());
             case ReplicaRecord.Progress progress -> ofProgress(progress.record());
-            case ReplicaRecord.Dropped dropped -> dropped.left().isPresent() ? 3 : 1;
+            case ReplicaRecord.Dropped dropped -> dropped.removal().isPresent() ? 3 : 1;
             case ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ -> 7;
         };
     }
@@ -51,7 +51,7 @@ final class StoredLevels {
             case COMMAND -> {
                 BinaryReader reader = new BinaryReader(entry.payload());
                 int level = ofCommand(CommandCodec.read(reader));
-                yield CommandCodec.readDating(reader).isPresent() ? 10 : level;
+                yield CommandCodec.readTimeRecord(reader).isPresent() ? 10 : level;
             }
         };
     }
@@ -62,7 +62,7 @@ final class StoredLevels {
                     Command.RecordedChanges _,
                     Command.CollectionChanges _,
                     Command.Prepared _,
-                    Command.RecordsTrimmed _ ->
+                    Command.RecordsTruncated _ ->
                     1;
             case Command.TransactionFinished finished ->
                     finished.change()
@@ -146,7 +146,7 @@ final class StoredLevels {
     private static int ofBackup(Backup backup) {
         return switch (backup.state()) {
             case Backup.Creating _, Backup.Available _, Backup.Failed _ -> 9;
-            case Backup.Lost _, Backup.GivenUp _ -> 10;
+            case Backup.Lost _, Backup.LossAccepted _ -> 10;
         };
     }
 

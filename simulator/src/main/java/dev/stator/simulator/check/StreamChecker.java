@@ -1,7 +1,7 @@
 package dev.stator.simulator.check;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.store.StoreWrite;
@@ -38,7 +38,7 @@ public final class StreamChecker implements CommittedWrites {
         static final Image NOTHING = new Image(0, 0);
 
         static Image of(Optional<Item> item) {
-            return item.map(there -> new Image(ItemForm.writeId(there), there.hashCode()))
+            return item.map(there -> new Image(WorkloadItems.writeId(there), there.hashCode()))
                     .orElse(NOTHING);
         }
 

@@ -114,14 +114,14 @@ public final class ThrottlingChecker {
                                 .formatted(
                                         call.group(),
                                         Words.kindOf(call.request()),
-                                        call.waiter().isClient() ? "a client" : "the service"));
+                                        call.tenant().isClient() ? "a client" : "the service"));
             }
         }
     }
 
     private boolean mayBeThrottled(PartitionCall call) {
         PartitionRequest<?> request = call.request();
-        return call.waiter().isClient()
+        return call.tenant().isClient()
                 && !call.group().equals(GroupId.SYSTEM)
                 && !ledgers.contains(tableOfGroup.get(call.group()))
                 && (request instanceof PartitionRequest.Write

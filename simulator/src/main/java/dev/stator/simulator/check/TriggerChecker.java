@@ -2,7 +2,7 @@ package dev.stator.simulator.check;
 
 import dev.stator.api.shapes.StreamRecord;
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
@@ -154,7 +154,7 @@ public final class TriggerChecker {
                 write instanceof StoreWrite.Put(var _, StoreValue value)
                         ? StoredItem.parse(value).item()
                         : Item.EMPTY;
-        long after = item.equals(Item.EMPTY) ? 0 : ItemForm.writeId(item);
+        long after = item.equals(Item.EMPTY) ? 0 : WorkloadItems.writeId(item);
         List<Change> known = items.computeIfAbsent(key, _ -> new ArrayList<>());
         long before = known.isEmpty() ? 0 : known.getLast().after();
         if (!item.equals(Objects.requireNonNullElse(latest.put(key, item), Item.EMPTY))) {
@@ -169,8 +169,8 @@ public final class TriggerChecker {
      */
     public Optional<Change> find(
             byte[] storeKey, String sequenceNumber, StreamRecord.Images images) {
-        long before = images.oldImage().map(ItemForm::writeId).orElse(0L);
-        long after = images.newImage().map(ItemForm::writeId).orElse(0L);
+        long before = images.oldImage().map(WorkloadItems::writeId).orElse(0L);
+        long after = images.newImage().map(WorkloadItems::writeId).orElse(0L);
         RecordName record =
                 new RecordName(ByteBuffer.wrap(storeKey), StreamPositions.ofNumber(sequenceNumber));
         Change known = told.get(record);

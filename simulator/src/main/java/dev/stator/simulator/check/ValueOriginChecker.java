@@ -2,8 +2,8 @@ package dev.stator.simulator.check;
 
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,12 +33,12 @@ public final class ValueOriginChecker {
     /** A client was shown the item under the given key. */
     public void seen(ItemKey key, Item item) {
         values++;
-        OptionalLong token = ItemForm.image(item).token();
+        OptionalLong token = WorkloadItems.image(item).token();
         boolean sent =
-                ItemForm.isOf(key, item)
-                        && key.equals(writes.get(ItemForm.writeId(item)))
+                WorkloadItems.isOf(key, item)
+                        && key.equals(writes.get(WorkloadItems.writeId(item)))
                         && (token.isEmpty() || key.equals(tokens.get(token.getAsLong())))
-                        && ItemForm.isUndamaged(item);
+                        && WorkloadItems.isIntact(item);
         if (!sent) {
             violations.add(
                     Property.VALUE_ORIGIN,

@@ -7,7 +7,7 @@ import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.messages.AdminMessage;
 import dev.stator.protocol.messages.Message;
@@ -86,7 +86,7 @@ public final class Words {
         return text.length() > VALUE_LENGTH_MAX ? text.substring(0, VALUE_LENGTH_MAX) + "…" : text;
     }
 
-    static String of(Sighting seen) {
+    static String of(ObservedItem seen) {
         return seen.image().present()
                 ? "the item %s of write %d".formatted(seen.image(), seen.writeId())
                 : "no item";
@@ -172,7 +172,7 @@ public final class Words {
     static String of(Message message) {
         return switch (message) {
             case Message.Replication(var group, var inner) -> of(inner) + " in group " + group;
-            case Message.Bundle(var messages) -> "a bundle of " + list(messages, Words::of);
+            case Message.MessageBatch(var messages) -> "a bundle of " + list(messages, Words::of);
             case Message.BetweenNodes(var inner) -> "the message " + kindOf(inner);
             case Message.Scrub(var inner) -> "the scrub's message " + kindOf(inner);
             case Message.PartitionCall call ->

@@ -57,7 +57,7 @@ final class AdminProcess {
                                         process.node().cluster().sharedTableNews().isPresent()
                                                 ? 0
                                                 : TableCaching.CACHES_ELSEWHERE_NANOS)
-                                .withAbsence(STAND_IN_AFTER_NANOS, REPLACE_AFTER_NANOS)
+                                .withDownTimeouts(STAND_IN_AFTER_NANOS, REPLACE_AFTER_NANOS)
                                 .withStreams(
                                         new StreamPeriods(
                                                 Math.min(
@@ -78,7 +78,7 @@ final class AdminProcess {
     private final class Host implements AdminHost {
         @Override
         @NotSimulated
-        public void keyNamed(TableDescriptor table) {}
+        public void encryptionKeyNamed(TableDescriptor table) {}
 
         @Override
         @NotSimulated
@@ -137,7 +137,7 @@ final class AdminProcess {
         }
 
         @Override
-        public boolean settlesAtOnce() {
+        public boolean canFlushToNow() {
             return process.node()
                     .cluster()
                     .archive()
@@ -164,7 +164,7 @@ final class AdminProcess {
         }
 
         @Override
-        public void happened(String event) {
+        public void logEvent(String event) {
             process.node()
                     .simulation()
                     .note(process.node().cluster().region().prefix() + "auto-admin: " + event);

@@ -60,18 +60,18 @@ final class ArchiveProcess implements ArchivePort {
     }
 
     @Override
-    public String location() {
+    public String displayLocation() {
         return archive.keeping().place();
     }
 
     @Override
     @NotSimulated
-    public List<String> places() {
-        return List.of(location());
+    public List<String> locations() {
+        return List.of(displayLocation());
     }
 
     @Override
-    public void obey(ArchiveOrders orders) {
+    public void apply(ArchiveOrders orders) {
         spool.obey(orders);
         witness.obey(orders);
     }
@@ -92,7 +92,7 @@ final class ArchiveProcess implements ArchivePort {
     }
 
     @Override
-    public void dismiss() {
+    public void stopArchiver() {
         archivist.assign(null);
     }
 

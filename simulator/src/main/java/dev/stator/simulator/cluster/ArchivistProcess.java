@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.archive.compaction.Archivist;
-import dev.stator.archive.compaction.ArchivistOptions;
+import dev.stator.archive.compaction.Archiver;
+import dev.stator.archive.compaction.ArchiverOptions;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.simulator.plant.WrongArchives;
@@ -24,7 +24,7 @@ final class ArchivistProcess {
 
     private final ArchiveHost process;
     private final StepProcess thread;
-    private final Archivist archivist;
+    private final Archiver archivist;
     private @Nullable ArchiveAssignment assignment;
     private Optional<ArchiveStatus> status = Optional.empty();
 
@@ -32,22 +32,22 @@ final class ArchivistProcess {
         this.process = process;
         this.thread = new StepProcess(process, archive);
         this.archivist =
-                new Archivist(
+                new Archiver(
                         WrongArchives.plant(process.bug(), thread.store()),
                         archive.seal(),
                         archive.cluster().toString(),
                         options(archive.keeping()));
     }
 
-    private static ArchivistOptions options(SimulatedArchive.Keeping keeping) {
-        return new ArchivistOptions(
+    private static ArchiverOptions options(SimulatedArchive.Keeping keeping) {
+        return new ArchiverOptions(
                 MEMORY_BYTES,
                 HOLE_WAIT_MICROS,
                 keeping.sizeBoundBytes(),
                 keeping.periodMicros(),
                 keeping.periodMicros(),
                 GRACE_MICROS,
-                ArchivistOptions.of(MEMORY_BYTES).slackMicros(),
+                ArchiverOptions.of(MEMORY_BYTES).slackMicros(),
                 keeping.sectionGroups());
     }
 

@@ -1,8 +1,8 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.protocol.canary.CanaryProbe;
 import dev.stator.protocol.canary.CanaryRole;
 import dev.stator.protocol.canary.CanaryTiming;
-import dev.stator.protocol.canary.Probe;
 import dev.stator.protocol.messages.CanaryMessage;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -58,13 +58,13 @@ public final class CanaryProcess {
     void start(List<ClusterNode> nodes) {
         know(nodes);
         if (place.has(NodeRole.ROUTER)) {
-            role.open(new CanaryMessage.Entrance(place.name(), "secret " + starts), true);
+            role.open(new CanaryMessage.CanaryEndpoint(place.name(), "secret " + starts), true);
         }
         tick();
     }
 
     void know(List<ClusterNode> nodes) {
-        role.know(nodes, process.clockNanos());
+        role.setNodes(nodes, process.clockNanos());
     }
 
     void receive(NodeId from, CanaryMessage message) {
@@ -77,7 +77,7 @@ public final class CanaryProcess {
 
     private void tick() {
         role.onTick(process.clockNanos());
-        for (CanaryRole.Target target : role.targets(process.clockNanos())) {
+        for (CanaryRole.ProbeTarget target : role.targets(process.clockNanos())) {
             if (probed.add(target.node().node())) {
                 probe(target.node().node());
             }
@@ -93,7 +93,7 @@ public final class CanaryProcess {
                 problem ->
                         process.run(() -> {
                             long endNanos = process.clockNanos();
-                            role.onProbe(target, new Probe(startNanos, endNanos, problem));
+                            role.onProbe(target, new CanaryProbe(startNanos, endNanos, problem));
                             process.after(
                                     Math.max(0, startNanos + role.probeNanos() - endNanos),
                                     () -> probed.remove(target));

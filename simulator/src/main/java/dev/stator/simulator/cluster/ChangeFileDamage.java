@@ -88,12 +88,12 @@ public final class ChangeFileDamage {
                 yield file + " is removed";
             }
             case 1 -> {
-                disk.cut(file, random.nextInt(size));
+                disk.truncate(file, random.nextInt(size));
                 yield file + " is shortened";
             }
             case 2 -> {
-                disk.cut(file, Math.max(0, size - DiskFile.PAGE_BYTES));
-                disk.cut(file, size);
+                disk.truncate(file, Math.max(0, size - DiskFile.PAGE_BYTES));
+                disk.truncate(file, size);
                 yield "the last page of " + file + " becomes zeros";
             }
             case 3 -> {

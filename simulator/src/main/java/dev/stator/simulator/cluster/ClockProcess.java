@@ -70,14 +70,14 @@ final class ClockProcess {
     }
 
     private void hear(ClockProcess sender, long itsMillis) {
-        comparison.heard(sender.host.id(), itsMillis, monotonicMillis());
+        comparison.onReading(sender.host.id(), itsMillis, monotonicMillis());
         judge();
         long aheadMillis = itsMillis - host.wallClockMillis();
         send(
                 sender.host.id(),
                 its -> {
                     if (its == sender) {
-                        its.comparison.answered(host.id(), aheadMillis, its.monotonicMillis());
+                        its.comparison.onAnswer(host.id(), aheadMillis, its.monotonicMillis());
                         its.judge();
                     }
                 });

@@ -1,6 +1,6 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.archive.importexport.TransferRuns;
+import dev.stator.archive.importexport.ImportExportRuns;
 import dev.stator.archive.jobs.ArchiveSource;
 import dev.stator.archive.jobs.ArchiveWorker;
 import dev.stator.archive.jobs.ItemSource;
@@ -37,8 +37,8 @@ final class JobProcess {
         this.worker =
                 new ArchiveWorker(
                         source,
-                        new TransferRuns((_, _) -> bucket, source, process::wallClockMillis),
-                        new JobRun.Surroundings(this::load, process::clockNanos, thread::wake),
+                        new ImportExportRuns((_, _) -> bucket, source, process::wallClockMillis),
+                        new JobRun.Context(this::load, process::clockNanos, thread::wake),
                         ArchiveWorker.Concurrency.NONE);
     }
 

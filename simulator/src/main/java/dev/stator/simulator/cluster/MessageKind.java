@@ -24,7 +24,7 @@ public record MessageKind(Class<?> type) {
         all.addAll(of(NodeMessage.class));
         for (MessageKind kind : of(Message.class)) {
             if (kind.type() != Message.Replication.class
-                    && kind.type() != Message.Bundle.class // A transport's own affair.
+                    && kind.type() != Message.MessageBatch.class // A transport's own affair.
                     && !Message.OfRouterSettings.class.isAssignableFrom(kind.type())
                     && !CanaryMessage.class.isAssignableFrom(kind.type())
                     && !TokenMessage.class.isAssignableFrom(kind.type())

@@ -54,7 +54,7 @@ final class MessageWatch {
                     happened(RareEvent.SNAPSHOT_COMPLETE);
                 }
             }
-            case IndexMessage.LogTold told when !told.entries().isEmpty() ->
+            case IndexMessage.LogEntries told when !told.entries().isEmpty() ->
                     happened(RareEvent.RECORDS_OF_OTHER_MEMBER);
             case SnapshotMessage.SnapshotRefused _ -> happened(RareEvent.SNAPSHOT_REFUSED);
             case SplitMessage.SplitDecided decided ->
@@ -67,7 +67,7 @@ final class MessageWatch {
                     happened(RareEvent.CONDITION_FAILED);
             case Message.PartitionCall(var _, var _, PartitionRequest.Prepare prepare, var _) ->
                     prepared.putIfAbsent(
-                            prepare.mark().id(), new Prepared(sender, simulation.nowNanos()));
+                            prepare.intent().id(), new Prepared(sender, simulation.nowNanos()));
             case Message.PartitionCall(var _, var _, PartitionRequest.Finish finish, var _) ->
                     finished(sender, finish);
             default -> {}
@@ -90,7 +90,7 @@ final class MessageWatch {
 
     private void replication(SimulatedNode sender, GroupMessage message) {
         switch (message) {
-            case GroupMessage.InquiryAnswer answer -> {
+            case GroupMessage.PreVoteAnswer answer -> {
                 if (answer.leaderHealthy()) {
                     happened(RareEvent.LEADER_HEARD_BY_OTHERS);
                 }
@@ -110,14 +110,14 @@ final class MessageWatch {
             case GroupMessage.Readmission _ -> happened(RareEvent.MEMBER_READMITTED);
             case GroupMessage.Removed _ -> happened(RareEvent.MEMBER_REMOVED);
             case GroupMessage.Accept accept -> {
-                if (accept.trimLsn() > 0) {
+                if (accept.truncateLsn() > 0) {
                     happened(RareEvent.LOG_CUT);
                 }
             }
             case GroupMessage.LogStart _ -> happened(RareEvent.LOG_REPLICA_STARTED);
-            case GroupMessage.Inquiry _,
-                    GroupMessage.Unfilled _,
-                    GroupMessage.HandedOver _,
+            case GroupMessage.PreVote _,
+                    GroupMessage.StoreEmpty _,
+                    GroupMessage.LeadershipTransfer _,
                     GroupMessage.Prepare _,
                     GroupMessage.Promise _,
                     GroupMessage.Fetch _,
@@ -140,7 +140,7 @@ final class MessageWatch {
     private void betweenNodes(NodeMessage message) {
         switch (message) {
             case NodeMessage.Heartbeat heartbeat -> {
-                if (!heartbeat.ceded().isEmpty()) {
+                if (!heartbeat.steppedDown().isEmpty()) {
                     happened(RareEvent.LEADERSHIP_CEDED);
                 }
             }

@@ -1,9 +1,9 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.identity.PeerRuns;
+import dev.stator.bootstrap.identity.PeerIncarnations;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.storageengine.changelog.Backlog;
 import dev.stator.storageengine.changelog.ChangeLog;
@@ -40,27 +40,27 @@ final class NodeFiles {
 
     private final Disk disk;
     private final NodeIdentity identity;
-    private final RunHistory runs;
-    private final PeerRuns peerRuns;
+    private final IncarnationHistory runs;
+    private final PeerIncarnations peerRuns;
 
     /**
      * @param level the feature level in force, which decides whether the next start is checked
      */
-    NodeFiles(Disk directory, IdentityFiles.Run run, int level) throws IOException {
+    NodeFiles(Disk directory, IdentityFiles.PlannedStart run, int level) throws IOException {
         disk = directory;
         identity =
                 run.identity().level() < level ? run.identity().raise(disk, level) : run.identity();
-        runs = run.runs();
-        peerRuns = PeerRuns.open(disk);
+        runs = run.incarnations();
+        peerRuns = PeerIncarnations.open(disk);
     }
 
     /** The runs of this directory's node, the present one included. */
-    RunHistory runs() {
+    IncarnationHistory runs() {
         return runs;
     }
 
     /** What it has heard of the runs of others. */
-    PeerRuns peerRuns() {
+    PeerIncarnations peerRuns() {
         return peerRuns;
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.bootstrap.formation.Inquiry.Activity;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.join.MemberPort;
 import dev.stator.controlplane.memds.MemDs;
 import dev.stator.model.table.TableId;
@@ -72,7 +72,8 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
      * Runs of other nodes that this one has let in, each as by a connection of its own. Never
      * iterated.
      */
-    private final Set<RunHistory> admitted = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<IncarnationHistory> admitted =
+            Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final MemoryPartitionStore store;
     private final ChangeLog changes;
@@ -197,7 +198,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         shards.forEach(shard -> shard.know(nodes.nodes()));
         router.know(nodes.nodes());
         relay.know(nodes.nodes());
-        memDs.become(nodes.nodes());
+        memDs.setNodes(nodes.nodes());
         canary.ifPresent(role -> role.know(nodes.nodes()));
     }
 
@@ -222,7 +223,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
 
     private final class Member implements MemberPort {
         @Override
-        public Optional<RunHistory> lastRunOf(NodeId other) {
+        public Optional<IncarnationHistory> lastIncarnationOf(NodeId other) {
             return files.peerRuns().latest(new UUID(other.high(), other.low()));
         }
 
@@ -244,7 +245,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         @Override
         public void observe(NodeId other, Consumer<Activity> then) {
             if (node.cluster().isSilent(other, node.id())) {
-                after(SILENCE_WATCH_NANOS, () -> then.accept(Activity.SILENT));
+                after(SILENCE_WATCH_NANOS, () -> then.accept(Activity.UNRESPONSIVE));
             } else {
                 then.accept(Activity.DISCONNECTED); // No machine runs two processes.
             }
@@ -322,7 +323,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private void mendChanges() throws IOException {
         if (!changes.isComplete()) {
             shards.forEach(shard -> shard.logged().markLostChanges(store.appliedPositions()));
-            changes.mend();
+            changes.salvageIncomplete();
             shards.forEach(shard ->
                     shard.logged().filesEndAt(store.appliedPositions(), changes.lastLsns()));
         }
@@ -345,7 +346,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                     shard == shardOf(GroupId.SYSTEM) && node.beganSystemGroup());
             shard.know(node.known().nodes());
         }
-        memDs.become(node.known().nodes());
+        memDs.setNodes(node.known().nodes());
         archive.ifPresent(ArchiveProcess::start);
         spool.ifPresent(SpoolProcess::start);
         archive.ifPresent(_ -> clocks.start());
@@ -459,7 +460,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
      * Whether messages of that run are taken. The latest run of each peer is noted, durably, before
      * any is; one that knows nothing of it is refused.
      */
-    private boolean admits(NodeId peer, RunHistory runs) {
+    private boolean admits(NodeId peer, IncarnationHistory runs) {
         if (peer.equals(node.id()) || admitted.contains(runs)) {
             return true;
         }
@@ -483,7 +484,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         }
     }
 
-    void deliver(Envelope envelope, RunHistory sender) {
+    void deliver(Envelope envelope, IncarnationHistory sender) {
         run(() -> {
             if (!admits(envelope.from().node(), sender)) {
                 return;

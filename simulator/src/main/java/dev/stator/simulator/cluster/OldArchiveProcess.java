@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.archive.old.Location;
 import dev.stator.archive.old.OldArchives;
-import dev.stator.archive.old.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ final class OldArchiveProcess {
         this.thread = new StepProcess(process, archive);
         this.archives =
                 new OldArchives(
-                        name -> new Place(name, thread.client().at(name), archive.seal()),
+                        name -> new Location(name, thread.client().at(name), archive.seal()),
                         archive.cluster().toString(),
                         MEMORY_BYTES,
                         () -> TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis()),

@@ -45,7 +45,7 @@ final class RelayProcess {
     }
 
     void know(List<ClusterNode> nodes) {
-        relay.become(nodes);
+        relay.setNodes(nodes);
     }
 
     /** Returns what the network is to carry for a message; null if it is refused. */
@@ -87,7 +87,7 @@ final class RelayProcess {
     }
 
     void greeted(NodeId node, boolean isAdmitted) {
-        relay.greeted(node, isAdmitted);
+        relay.onHandshake(node, isAdmitted);
     }
 
     boolean isRelayed(NodeId node) {

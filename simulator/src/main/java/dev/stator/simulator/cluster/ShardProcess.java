@@ -8,7 +8,7 @@ import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.protocol.format.ReplicaRecordCodec;
 import dev.stator.protocol.items.PartitionRequest;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.Recipients;
@@ -350,7 +350,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public void mark(Marks.Order order, Runnable then) {
+    public void collectWatermarks(Marks.Order order, Runnable then) {
         resume(() -> {
             shard.mark(order, process.clockNanos());
             then.run();
@@ -358,7 +358,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+    public void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
         resume(() -> shard.orderBases(orders, listener));
     }
 
@@ -447,14 +447,14 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     private void keep(GroupId group, LogEntry entry) {
         watches.forEach(watch -> watch.kept(group, entry));
-        process.changes().give(group, entry, process.wallClockMillis());
+        process.changes().add(group, entry, process.wallClockMillis());
     }
 
     @Override
     public void logBegins(GroupId group, long lsn) {
         if (!forgetsLostChanges()) {
             watches.forEach(watch -> watch.keptFrom(group, lsn));
-            process.changes().begins(group, lsn, process.wallClockMillis());
+            process.changes().beginAt(group, lsn, process.wallClockMillis());
         }
     }
 
@@ -464,7 +464,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     @Override
     public HealingPort healing() {
-        return process.changes().healing();
+        return process.changes().repair();
     }
 
     @Override
@@ -562,7 +562,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     @Override
     public void readStore(
-            ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
+            ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
         long nanos = vectorCache().pageNanos();
         boolean isLate = waiter.hasDeadline() && nanos / 1_000_000 >= waiter.timeLeftMillis();
         read(

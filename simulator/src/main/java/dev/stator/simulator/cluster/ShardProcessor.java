@@ -50,7 +50,7 @@ final class ShardProcessor {
     }
 
     void leaving(Envelope envelope) {
-        queue.leaving(envelope);
+        queue.onSend(envelope);
         if (envelope.message() instanceof PartitionAnswer(long callId, var response)) {
             Long account = begun.remove(new CallName(envelope.to(), callId));
             if (account != null) {
@@ -76,7 +76,7 @@ final class ShardProcessor {
         while (dueNanos == 0 && queue.hasWork()) {
             Envelope next = queue.next(process.clockNanos());
             if (next != null && next.message() instanceof PartitionCall call) {
-                long account = call.waiter().account();
+                long account = call.tenant().account();
                 begun.put(new CallName(next.from(), call.callId()), account);
                 queue.took(spend(account, CostModel.toBegin(call.request())));
                 shard.accept(next);

@@ -2,7 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.archive.importexport.Bucket;
 import dev.stator.interchange.files.ExportLayout;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -59,7 +59,7 @@ final class SimulatedBucket implements Bucket {
     }
 
     @Override
-    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+    public void write(String key, byte[] content, ImportExportSpec.Sse sse) throws IOException {
         client.call(() -> objects.put(key, content));
         objects.put(key, content);
     }

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.bootstrap.formation.Genesis;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
@@ -357,7 +357,7 @@ public final class SimulatedCluster {
     }
 
     /** A node has entered the cluster, under its machine's former identity or a new one. */
-    void entered(SimulatedNode node, NodeId former, Genesis genesis) {
+    void entered(SimulatedNode node, NodeId former, InitialCluster genesis) {
         founders = new NodeList(0, genesis.nodes());
         nodes.remove(former);
         nodes.put(node.id(), node);
@@ -494,7 +494,10 @@ public final class SimulatedCluster {
                 && nodes.sequencedValues().stream()
                         .filter(node -> node.place().has(NodeRole.STORAGE) && !node.lost())
                         .filter(node ->
-                                node.known().find(node.id()).filter(ClusterNode::leaves).isEmpty())
+                                node.known()
+                                        .find(node.id())
+                                        .filter(ClusterNode::isDraining)
+                                        .isEmpty())
                         .allMatch(node -> zones.contains(node.place().zone()));
     }
 
@@ -581,12 +584,12 @@ public final class SimulatedCluster {
         }
 
         @Override
-        public void deliver(Envelope envelope, RunHistory sender) {
+        public void deliver(Envelope envelope, IncarnationHistory sender) {
             SimulatedCluster.this.deliver(envelope, sender);
         }
 
         @Override
-        public @Nullable RunHistory run(NodeId node) {
+        public @Nullable IncarnationHistory run(NodeId node) {
             return SimulatedCluster.this.node(node).runs();
         }
 
@@ -609,7 +612,7 @@ public final class SimulatedCluster {
         }
     }
 
-    private void deliver(Envelope envelope, RunHistory sender) {
+    private void deliver(Envelope envelope, IncarnationHistory sender) {
         simulation.trace().fold(simulation.nowNanos());
         simulation.trace().fold(envelope.message().getClass().getName().hashCode());
         versions.arrives(envelope);

@@ -1,6 +1,6 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.AdminMessage;
 import dev.stator.protocol.messages.Envelope;
@@ -54,10 +54,10 @@ public final class SimulatedNetwork {
         /**
          * @param sender the run of the node that has sent it
          */
-        void deliver(Envelope envelope, RunHistory sender);
+        void deliver(Envelope envelope, IncarnationHistory sender);
 
         /** The run that a node is in, or was in last; null before the first. */
-        @Nullable RunHistory run(NodeId node);
+        @Nullable IncarnationHistory run(NodeId node);
 
         /** The connection over which this node sent to the other has ended. */
         void connectionLost(NodeId sender, NodeId receiver);
@@ -230,7 +230,7 @@ public final class SimulatedNetwork {
             if (losesLocally(envelope)) {
                 return;
             }
-            RunHistory self = runOf(from);
+            IncarnationHistory self = runOf(from);
             simulation.after(LOCAL.draw(random), () -> receiver.deliver(envelope, self));
             return;
         }
@@ -243,7 +243,7 @@ public final class SimulatedNetwork {
         long lateNanos = delaysNanos.getOrDefault(link, 0L);
         List<Runnable> held = stalls.get(link);
         if (held != null) {
-            RunHistory sender = runOf(from);
+            IncarnationHistory sender = runOf(from);
             held.add(() -> receiver.deliver(envelope, sender));
             return;
         }
@@ -287,8 +287,8 @@ public final class SimulatedNetwork {
         long connection = known.connection;
         boolean corrupted =
                 conditions.corruptRate() > 0 && random.nextDouble() < conditions.corruptRate();
-        RunHistory sender = runOf(link.from());
-        RunHistory addressed = receiver.run(link.to());
+        IncarnationHistory sender = runOf(link.from());
+        IncarnationHistory addressed = receiver.run(link.to());
         long delayNanos = lateNanos + conditions.latency().draw(random);
         simulation.after(
                 delayNanos,
@@ -316,7 +316,7 @@ public final class SimulatedNetwork {
                 });
     }
 
-    private RunHistory runOf(NodeId sending) {
+    private IncarnationHistory runOf(NodeId sending) {
         return Objects.requireNonNull(receiver.run(sending), "who sends has been started");
     }
 
@@ -329,7 +329,7 @@ public final class SimulatedNetwork {
                 && taken.to().node().equals(sent.to().node());
     }
 
-    private void arriveCorrupted(Envelope envelope, RunHistory sender, Traffic known) {
+    private void arriveCorrupted(Envelope envelope, IncarnationHistory sender, Traffic known) {
         WireFrame frame = WireFrame.of(envelope);
         frame.flipBits(1 + random.nextInt(3), random);
         boolean checked = bug != PlantedBug.SKIP_FRAME_CHECKSUM;
@@ -351,7 +351,7 @@ public final class SimulatedNetwork {
                         || message instanceof AdminMessage.AdminCall
                         || message instanceof RelayMessage
                         || message instanceof MetadataMessage.PushTables
-                        || message instanceof MetadataMessage.PushPieces;
+                        || message instanceof MetadataMessage.PushChunks;
         return bug == PlantedBug.REPEAT_CALLS || !call;
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.bootstrap.identity.OlderCopyException;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
+import dev.stator.bootstrap.identity.StaleCopyException;
 import dev.stator.bootstrap.join.ClusterEntry.Entered;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.bootstrap.join.MemberPort;
@@ -95,7 +95,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     private long wipes;
     private long startedAtNanos;
     private SimulatedDisk.Fault armed = SimulatedDisk.Fault.WRITE;
-    private @Nullable RunHistory runs;
+    private @Nullable IncarnationHistory runs;
     private @Nullable Copy copy;
 
     /** The latest runs of others that this one has heard of; it keeps them on its disk. */
@@ -388,7 +388,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
         @Override
         public boolean answersInquiries() {
-            return cluster.versions().offeredBy(SimulatedNode.this) >= FeatureLevel.START_INQUIRY;
+            return cluster.versions().offeredBy(SimulatedNode.this) >= FeatureLevel.START_CHECK;
         }
 
         @Override
@@ -397,7 +397,8 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         }
 
         @Override
-        public MemberPort startRoles(Disk directory, IdentityFiles.Run run, Entered entered)
+        public MemberPort startRoles(
+                Disk directory, IdentityFiles.PlannedStart run, Entered entered)
                 throws IOException {
             adopt(run.identity().nodeId(), entered);
             int level = cluster.versions().inForceAt(SimulatedNode.this);
@@ -405,7 +406,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
                     new NodeProcess(
                             SimulatedNode.this, new NodeFiles(directory, run, level), store);
             process = opened;
-            runs = run.runs();
+            runs = run.incarnations();
             startedAtNanos = simulation().nowNanos();
             opened.after(START.draw(random), opened::start);
             return opened.member();
@@ -424,7 +425,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
             }
             exit();
             switch (cause) {
-                case OlderCopyException _ -> refuse(RareEvent.RESTORED_NODE_REFUSED, cause);
+                case StaleCopyException _ -> refuse(RareEvent.RESTORED_NODE_REFUSED, cause);
                 case CorruptWalException _, DamagedFileException _ ->
                         refuse(RareEvent.LOG_REFUSED, cause);
                 default -> cluster.observer().cannotStart(SimulatedNode.this, cause);
@@ -458,8 +459,8 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         place = new ClusterNode(identity, place.zone(), place.name(), "", false, place.roles());
         copy = identity.equals(former) ? copy : null;
         damaged &= !entrance.isEmptied();
-        cluster.entered(this, former, entered.genesis());
-        entered.nodes().follow(this::follow);
+        cluster.entered(this, former, entered.initialCluster());
+        entered.nodes().subscribe(this::follow);
     }
 
     private void exit() {
@@ -576,7 +577,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Keeps a copy of what is durable on the disk now, to be put back later. */
     public void copyDisk() {
-        RunHistory present = runs;
+        IncarnationHistory present = runs;
         if (copy == null && process != null && present != null) {
             copy = new Copy(disk.image(), store.copyOfDurable(), present.incarnation());
         }
@@ -584,7 +585,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /**
      * Whether a copy was made, and all others have heard of a later run than that: only then does
-     * anything tell them that the disk is not what it was (see {@code RunHistory}).
+     * anything tell them that the disk is not what it was (see {@code IncarnationHistory}).
      */
     public boolean mayPutCopyBack() {
         Copy kept = copy;
@@ -620,19 +621,19 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         damaged = original.damaged;
     }
 
-    void heardOf(NodeId peer, RunHistory theirs) {
+    void heardOf(NodeId peer, IncarnationHistory theirs) {
         heardOf.merge(peer, theirs.incarnation(), Math::max);
     }
 
     /** Tells a peer that this node has heard of runs of it that it knows nothing of. */
-    void refuses(NodeId peer, RunHistory theirs) {
+    void refuses(NodeId peer, IncarnationHistory theirs) {
         SimulatedNode refused = cluster.node(peer);
         Address storage = Address.storage(peer);
         cluster.network().notice(storage, id(), () -> refused.refusedBy(this, theirs));
     }
 
     /** Notes that it must not start again, and stops. */
-    private void refusedBy(SimulatedNode peer, RunHistory refused) {
+    private void refusedBy(SimulatedNode peer, IncarnationHistory refused) {
         if (process != null && refused.equals(runs)) {
             crash(Crash.PROCESS);
             refuse(
@@ -643,7 +644,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** The run that it is in, or was in last; null before the first. */
-    @Nullable RunHistory runs() {
+    @Nullable IncarnationHistory runs() {
         return runs;
     }
 
@@ -744,7 +745,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return process == null ? envelope : process.relay().route(envelope);
     }
 
-    boolean deliver(Envelope envelope, RunHistory sender) {
+    boolean deliver(Envelope envelope, IncarnationHistory sender) {
         if (process == null || !envelope.to().node().equals(id())) {
             return false;
         }

@@ -3,7 +3,7 @@ package dev.stator.simulator.cluster;
 import dev.stator.archive.log.LogObjectName;
 import dev.stator.archive.log.LogObjectReader;
 import dev.stator.archive.objects.BlockSeal;
-import dev.stator.archive.objects.MissingPlaceException;
+import dev.stator.archive.objects.MissingLocationException;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.archive.objects.ObjectStore.Listed;
 import dev.stator.archive.objects.WrongKeyException;
@@ -135,7 +135,7 @@ public final class SimulatedObjectStore {
         try {
             LogObjectReader reader = new LogObjectReader(name, bytes, BlockSeal.PLAIN);
             for (ArchiveRecord next = reader.next(); next != null; next = reader.next()) {
-                if (next instanceof ArchiveRecord.Digest) {
+                if (next instanceof ArchiveRecord.EntriesDigest) {
                     simulation.happened(RareEvent.DIGEST_UPLOADED);
                 } else if (next instanceof ArchiveRecord.Entry entry
                         && !entry.versions().isEmpty()) {
@@ -157,7 +157,7 @@ public final class SimulatedObjectStore {
     private record Access(Client client, SimulatedPlace place) implements ObjectStore {
         private void call(Runnable effect) throws IOException {
             if (place.isMissing()) {
-                throw new MissingPlaceException(
+                throw new MissingLocationException(
                         "the bucket does not exist", new IOException("404"));
             }
             client.call(effect);

@@ -46,7 +46,7 @@ final class SimulatedVectors implements VectorCache {
                         call.callId(),
                         call.group(),
                         search.of(search.range(), bounds),
-                        call.waiter());
+                        call.tenant());
     }
 
     /** Some pages take so long that writes are committed while their blocks are built. */

@@ -76,7 +76,7 @@ final class SpoolProcess {
     }
 
     void obey(ArchiveOrders orders) {
-        uploader.obey(orders);
+        uploader.apply(orders);
     }
 
     ArchiveReport report() {

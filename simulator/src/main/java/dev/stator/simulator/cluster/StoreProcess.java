@@ -273,9 +273,9 @@ final class StoreProcess {
             process.changes().flush();
             process.spool().ifPresent(SpoolProcess::flush);
             listener.changesDurable();
-            process.changes().tidy(process.node().wallClockMillis(), lsns::containsKey);
+            process.changes().cleanUp(process.node().wallClockMillis(), lsns::containsKey);
             if (process.backlog().isPresent()) {
-                process.backlog().get().tidy(process.node().wallClockMillis(), Long.MAX_VALUE);
+                process.backlog().get().cleanUp(process.node().wallClockMillis(), Long.MAX_VALUE);
             }
         } catch (IOException e) {
             process.ioFailed(e);

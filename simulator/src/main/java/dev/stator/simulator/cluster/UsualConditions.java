@@ -86,7 +86,7 @@ public record UsualConditions(
 
     /** Only former members have the stream records of their time, as before an upgrade. */
     public UsualConditions withoutHealedStreams() {
-        return with(copy -> copy.snapshotLevel = FeatureLevel.HEALED_STREAMS - 1);
+        return with(copy -> copy.snapshotLevel = FeatureLevel.STREAM_REPAIRS - 1);
     }
 
     public UsualConditions atHighestLevel() {

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.archive.read.ArchiveReader;
-import dev.stator.archive.scrub.ArchiveWitness;
+import dev.stator.archive.scrub.ScrubArchiveReader;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
@@ -23,7 +23,7 @@ final class WitnessProcess {
 
     private final Simulation simulation;
     private final StepProcess thread;
-    private final ArchiveWitness witness;
+    private final ScrubArchiveReader witness;
     private final Queue<Runnable> reads = new ArrayDeque<>();
     private boolean isStarted;
 
@@ -32,7 +32,7 @@ final class WitnessProcess {
         this.thread = new StepProcess(process, archive);
         String cluster = archive.cluster().toString();
         this.witness =
-                new ArchiveWitness(
+                new ScrubArchiveReader(
                         epoch ->
                                 new ArchiveReader(
                                         new Epoch(thread.store(), archive.seal(), cluster, epoch),
@@ -41,11 +41,11 @@ final class WitnessProcess {
     }
 
     void obey(ArchiveOrders orders) {
-        witness.obey(orders);
+        witness.apply(orders);
     }
 
-    ArchiveReport.Doubts doubts() {
-        return witness.doubts();
+    ArchiveReport.ScrubRequests doubts() {
+        return witness.scrubRequests();
     }
 
     /**

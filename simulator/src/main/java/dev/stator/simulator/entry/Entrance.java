@@ -41,7 +41,8 @@ public final class Entrance {
         void begins(NodeId identity);
 
         /** Starts the roles of a node that belongs to a cluster. */
-        MemberPort startRoles(Disk disk, IdentityFiles.Run run, Entered cluster) throws IOException;
+        MemberPort startRoles(Disk disk, IdentityFiles.PlannedStart run, Entered cluster)
+                throws IOException;
 
         /** Ends the process by a crash. */
         void crash();
@@ -142,7 +143,7 @@ public final class Entrance {
     /** Passes a list of nodes from auto-admin to the directory. */
     public void take(NodeList nodes) {
         if (known != null) {
-            known.take(nodes);
+            known.update(nodes);
         }
     }
 
@@ -194,7 +195,7 @@ public final class Entrance {
     /** Gives an empty directory the node's identity, and nothing else. It is a planted mistake. */
     public void forgeIdentity() {
         try (Disk empty = disk.open()) {
-            NodeIdentity.openOrMint(empty, uuidOf(machine.place().node()));
+            NodeIdentity.openOrCreate(empty, uuidOf(machine.place().node()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -218,7 +219,7 @@ public final class Entrance {
         }
 
         @Override
-        public MemberPort entered(Disk directory, IdentityFiles.Run run, Entered cluster)
+        public MemberPort entered(Disk directory, IdentityFiles.PlannedStart run, Entered cluster)
                 throws IOException {
             crashesInWrite = false;
             disk.disarm();
@@ -231,7 +232,11 @@ public final class Entrance {
                             false);
             OptionalLong lastGroupLost = Replacement.lastGroupLost(directory);
             membership
-                    .enters(self, cluster.genesis(), cluster.nodes().present(), lastGroupLost)
+                    .enters(
+                            self,
+                            cluster.initialCluster(),
+                            cluster.nodes().current(),
+                            lastGroupLost)
                     .ifPresent(machine::brokeMembership);
             if (isEmptied && lastGroupLost.isPresent()) {
                 shared.simulation().happened(RareEvent.DISK_REPLACED);

@@ -1,16 +1,16 @@
 package dev.stator.simulator.entry;
 
-import dev.stator.bootstrap.formation.Hello;
-import dev.stator.bootstrap.formation.Inquiry;
-import dev.stator.bootstrap.join.Candidate;
+import dev.stator.bootstrap.formation.Handshake;
+import dev.stator.bootstrap.formation.StartCheckMessage;
 import dev.stator.bootstrap.join.ClusterEntry;
 import dev.stator.bootstrap.join.ClusterEntry.Entered;
 import dev.stator.bootstrap.join.EntryConfig;
 import dev.stator.bootstrap.join.EntryPort;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.bootstrap.join.MemberPort;
-import dev.stator.bootstrap.join.Newcomers;
 import dev.stator.bootstrap.join.StartRefusedException;
+import dev.stator.bootstrap.join.StartResponder;
+import dev.stator.bootstrap.join.StartingNode;
 import dev.stator.model.Bytes;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.NodeClock;
@@ -47,7 +47,8 @@ public final class EntryProcess {
         void begins(NodeId identity);
 
         /** Starts the roles of a node that belongs to a cluster. */
-        MemberPort entered(Disk disk, IdentityFiles.Run run, Entered cluster) throws IOException;
+        MemberPort entered(Disk disk, IdentityFiles.PlannedStart run, Entered cluster)
+                throws IOException;
 
         /** The process must end. */
         void failed(Exception cause);
@@ -60,8 +61,8 @@ public final class EntryProcess {
     private final IdentityFiles files;
     private final SplittableRandom random;
     private final ClusterEntry entry;
-    private Optional<IdentityFiles.Before> before = Optional.empty();
-    private Optional<Newcomers> newcomers = Optional.empty();
+    private Optional<IdentityFiles.PriorState> before = Optional.empty();
+    private Optional<StartResponder> newcomers = Optional.empty();
     private boolean isAlive = true;
 
     EntryProcess(
@@ -81,18 +82,19 @@ public final class EntryProcess {
     }
 
     private void beginRun() throws IOException {
-        before = Optional.of(files.beforeRun());
-        IdentityFiles.Run run = files.planRun(outcomes.freshIdentity(), random.nextLong());
-        run.runs().store(files.disk());
+        before = Optional.of(files.priorState());
+        IdentityFiles.PlannedStart run =
+                files.planStart(outcomes.freshIdentity(), random.nextLong());
+        run.incarnations().store(files.disk());
         NodeId self = run.identity().nodeId();
         outcomes.begins(self);
         UUID clusterId = new UUID(random.nextLong(), random.nextLong());
         entry.enter(
                 files.disk(),
-                new Candidate(self, shared.shards(), clusterId),
+                new StartingNode(self, shared.shards(), clusterId),
                 entered -> {
                     MemberPort member = outcomes.entered(files.disk(), run, entered);
-                    newcomers = Optional.of(entry.receive(entered, member));
+                    newcomers = Optional.of(entry.serve(entered, member));
                 });
     }
 
@@ -101,7 +103,7 @@ public final class EntryProcess {
         shared.hellos().close(address);
     }
 
-    private void run(EntryPort.Step step) {
+    private void run(EntryPort.Continuation step) {
         if (isAlive) {
             machine.run(() -> {
                 try {
@@ -113,12 +115,12 @@ public final class EntryProcess {
         }
     }
 
-    private void runOrUndo(EntryPort.Step step) throws IOException {
+    private void runOrUndo(EntryPort.Continuation step) throws IOException {
         try {
             step.run();
         } catch (StartRefusedException e) {
             if (before.isPresent()) {
-                files.undoRun(before.get(), true);
+                files.undoStart(before.get(), true);
             }
             throw e;
         }
@@ -131,7 +133,7 @@ public final class EntryProcess {
         }
 
         @Override
-        public void after(long nanos, Step step) {
+        public void after(long nanos, Continuation step) {
             shared.simulation().after(machine.clock().realNanos(nanos), () -> run(step));
         }
 
@@ -142,7 +144,7 @@ public final class EntryProcess {
         }
 
         @Override
-        public void ask(String name, String to, byte[] question, Next<Reply> then) {
+        public void ask(String name, String to, byte[] question, Callback<Reply> then) {
             shared.hellos().ask(address, to, question, reply -> run(() -> then.accept(reply)));
         }
 
@@ -160,7 +162,7 @@ public final class EntryProcess {
 
         @Override
         public void answer(byte[] question, Consumer<EntryPort.Reply> reply) {
-            Consumer<Inquiry> answer =
+            Consumer<StartCheckMessage> answer =
                     inquiry ->
                             reply.accept(
                                     new EntryPort.Reply.Answer(
@@ -171,9 +173,9 @@ public final class EntryProcess {
                 if (!machine.answersInquiries()) {
                     reply.accept(new EntryPort.Reply.HungUp());
                 } else if (newcomers.isPresent()) {
-                    newcomers.get().answerInquiry(Hello.senderOf(question), answer);
+                    newcomers.get().answerStartCheck(Handshake.senderOf(question), answer);
                 } else {
-                    answer.accept(new Inquiry.InNoCluster());
+                    answer.accept(new StartCheckMessage.InNoCluster());
                 }
             });
         }

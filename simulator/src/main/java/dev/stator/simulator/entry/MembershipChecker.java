@@ -1,6 +1,6 @@
 package dev.stator.simulator.entry;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.replication.GroupId;
@@ -30,7 +30,7 @@ public final class MembershipChecker {
     private final Groups groups;
 
     /** The genesis on each machine's present disk, by the machine's name. */
-    private final SortedMap<String, Genesis> held = new TreeMap<>();
+    private final SortedMap<String, InitialCluster> held = new TreeMap<>();
 
     /** The groups of each node that has lost its disk, and has not run since. Never iterated. */
     private final Map<NodeId, SortedSet<GroupId>> forgotten = new HashMap<>();
@@ -86,7 +86,7 @@ public final class MembershipChecker {
      * @param lastGroupLost up to which its replicas wait to be readmitted
      */
     public Optional<String> enters(
-            ClusterNode node, Genesis genesis, NodeList nodes, OptionalLong lastGroupLost) {
+            ClusterNode node, InitialCluster genesis, NodeList nodes, OptionalLong lastGroupLost) {
         Optional<String> broken =
                 secondGenesis(node, genesis)
                         .or(() -> secondIdentity(node, nodes))
@@ -96,7 +96,7 @@ public final class MembershipChecker {
         return broken;
     }
 
-    private Optional<String> secondGenesis(ClusterNode node, Genesis genesis) {
+    private Optional<String> secondGenesis(ClusterNode node, InitialCluster genesis) {
         return held.entrySet().stream()
                 .filter(other -> !other.getValue().equals(genesis))
                 .findFirst()

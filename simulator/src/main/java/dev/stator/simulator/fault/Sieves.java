@@ -73,7 +73,7 @@ final class Sieves {
     private void withholdMetadata() {
         SimulatedNode victim = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         List<MessageKind> kinds = new ArrayList<>();
-        kinds.add(new MessageKind(MetadataMessage.PushPieces.class));
+        kinds.add(new MessageKind(MetadataMessage.PushChunks.class));
         kinds.add(new MessageKind(MetadataMessage.TableFound.class));
         if (random.nextInt(3) == 0) {
             kinds.add(new MessageKind(AdminMessage.AdminAnswer.class));
@@ -95,7 +95,7 @@ final class Sieves {
                 random.nextInt(4) == 0 ? MessageKind.ALL : MessageKind.REPLICATION;
         MessageKind kind =
                 indexed && random.nextBoolean()
-                        ? new MessageKind(IndexMessage.TakeChanges.class)
+                        ? new MessageKind(IndexMessage.ApplyChanges.class)
                         : kinds.get(random.nextInt(kinds.size()));
         boolean lost = random.nextBoolean();
         long lateMillis = lost ? 0 : 50 + random.nextLong(3_000);

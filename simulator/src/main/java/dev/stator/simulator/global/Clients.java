@@ -12,9 +12,9 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.TableDescriptor;
@@ -99,7 +99,7 @@ final class Clients {
     }
 
     PlacementKey placementOf(ItemKey key) {
-        return schema.placementKey(ItemForm.keyItem(key));
+        return schema.placementKey(WorkloadItems.keyItem(key));
     }
 
     private void actLater(Region region) {
@@ -127,7 +127,8 @@ final class Clients {
                                 .filter(row -> row.getKey().equals(placementOf(checked)))
                                 .flatMap(row -> row.getValue().item().stream())
                                 .<Guard>map(item ->
-                                        new Guard.TokenIs(ItemForm.image(item).token().orElse(0)))
+                                        new Guard.TokenIs(
+                                                WorkloadItems.image(item).token().orElse(0)))
                                 .findFirst()
                                 .orElse(Guard.ABSENT);
                 send(
@@ -300,7 +301,7 @@ final class Clients {
                 switch (random.nextInt(4)) {
                     case 0 ->
                             new UpdateTimeToLiveRequest(
-                                    Region.TABLE, !expires(table.get()), ItemForm.COUNT);
+                                    Region.TABLE, !expires(table.get()), WorkloadItems.COUNT);
                     case 1 ->
                             hasVectors && random.nextBoolean()
                                     ? Embeddings.indexCreation(Region.TABLE, 1)

@@ -5,14 +5,14 @@ import dev.stator.api.shapes.ApiResponse;
 import dev.stator.api.shapes.ReturnValue;
 import dev.stator.model.Item;
 import dev.stator.model.admin.ReplicationCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.router.operations.globaltables.PeerRequest;
@@ -308,7 +308,7 @@ public final class GlobalHistory {
                                 .filter(table -> table.status() == TableStatus.ACTIVE)
                                 .isPresent());
         first.change(
-                new UpdateTimeToLiveRequest(Region.TABLE, true, ItemForm.COUNT),
+                new UpdateTimeToLiveRequest(Region.TABLE, true, WorkloadItems.COUNT),
                 table -> table.settings().timeToLive() != null);
         if (hasVectors) {
             first.change(
@@ -506,7 +506,7 @@ public final class GlobalHistory {
         tap.lose(Optional.empty());
         script.untilNone(checker::difference);
         if (origin.replica.log().items().stream()
-                .noneMatch(item -> ItemForm.writeId(item) == write.id())) {
+                .noneMatch(item -> WorkloadItems.writeId(item) == write.id())) {
             violations.add(Property.FINDINGS, "the planted row has replaced the right one");
         }
         simulation.happened(RareEvent.DIFFERENCE_HEALED);
@@ -518,14 +518,14 @@ public final class GlobalHistory {
         Optional<Item> wrong =
                 row.item()
                         .map(item ->
-                                ItemForm.item(
-                                        ItemForm.key(Region.TABLE, item),
-                                        ItemForm.image(item),
+                                WorkloadItems.item(
+                                        WorkloadItems.key(Region.TABLE, item),
+                                        WorkloadItems.image(item),
                                         -1,
                                         0));
         checker.allow(new ReplicaLog.Row(row.key(), row.version(), wrong));
-        PeerCall.Target target =
-                new PeerCall.Target(
+        RemoteCall.Target target =
+                new RemoteCall.Target(
                         ClientCall.ACCOUNT,
                         Region.TABLE,
                         global.own().id(),
@@ -533,7 +533,7 @@ public final class GlobalHistory {
         other.ask(
                 new PeerRequest(
                         origin.name,
-                        new PeerCall.ApplyWrites(
+                        new RemoteCall.ApplyWrites(
                                 target,
                                 global.round() + 1,
                                 List.of(new VersionedItem(row.key(), row.version(), wrong, 0)),

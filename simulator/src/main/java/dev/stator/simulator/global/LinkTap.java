@@ -2,8 +2,8 @@ package dev.stator.simulator.global;
 
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaProgress;
 import dev.stator.protocol.items.KeyVersion;
 import dev.stator.protocol.items.Version;
@@ -66,8 +66,8 @@ final class LinkTap implements SimulatedLink.Tap {
         reconciling = between;
     }
 
-    private void noteReconciled(Reconciling between, PeerCall.ApplyWrites writes) {
-        PeerCall.Target target = writes.target();
+    private void noteReconciled(Reconciling between, RemoteCall.ApplyWrites writes) {
+        RemoteCall.Target target = writes.target();
         for (VersionedItem write : writes.items()) {
             if (between.asked().equals(regions.get(target.fromReplicaId()))
                     && write.version().region().equals(between.removed().name)) {
@@ -91,12 +91,12 @@ final class LinkTap implements SimulatedLink.Tap {
     }
 
     @Override
-    public PeerCall<?> arriving(Region region, PeerCall<?> call) {
-        if (!(call instanceof PeerCall.ApplyWrites writes)) {
+    public RemoteCall<?> arriving(Region region, RemoteCall<?> call) {
+        if (!(call instanceof RemoteCall.ApplyWrites writes)) {
             return call;
         }
         reconciling.ifPresent(between -> noteReconciled(between, writes));
-        return new PeerCall.ApplyWrites(
+        return new RemoteCall.ApplyWrites(
                 writes.target(),
                 bug == PlantedBug.PASS_THE_FENCE ? FAR_ROUND : writes.round(),
                 writes.items().stream()
@@ -128,27 +128,27 @@ final class LinkTap implements SimulatedLink.Tap {
     }
 
     @Override
-    public PeerAnswer answered(Region region, PeerCall<?> call, PeerAnswer answer) {
-        if (answer instanceof PeerAnswer.Admission admission
-                && call instanceof PeerCall.Introduce introduce) {
-            if (admission.verdict() == PeerAnswer.Verdict.ADMITTED) {
+    public RemoteAnswer answered(Region region, RemoteCall<?> call, RemoteAnswer answer) {
+        if (answer instanceof RemoteAnswer.Admission admission
+                && call instanceof RemoteCall.Introduce introduce) {
+            if (admission.verdict() == RemoteAnswer.Verdict.ADMITTED) {
                 admitted.merge(introduce.site() + " in " + region.name, 1, Integer::sum);
             }
             return bug == PlantedBug.ADMIT_ANY_TERM
-                    ? new PeerAnswer.Admission(PeerAnswer.Verdict.ADMITTED, 0)
+                    ? new RemoteAnswer.Admission(RemoteAnswer.Verdict.ADMITTED, 0)
                     : answer;
         }
-        if (!(answer instanceof PeerAnswer.Replica described)) {
+        if (!(answer instanceof RemoteAnswer.Replica described)) {
             return answer;
         }
         check(region, call, described);
         ReplicaProgress progress = described.progress();
         return bug != PlantedBug.OVERSTATE_ARRIVALS
                 ? answer
-                : new PeerAnswer.Replica(
+                : new RemoteAnswer.Replica(
                         described.table(),
-                        progress.withPeers(
-                                progress.peers().stream()
+                        progress.withRemotes(
+                                progress.remotes().stream()
                                         .map(it -> it.withArrivedUpToSaves(progress.saves()))
                                         .toList()));
     }
@@ -164,9 +164,9 @@ final class LinkTap implements SimulatedLink.Tap {
         return admitted.getOrDefault(from.name + " in " + in.name, 0);
     }
 
-    private void check(Region region, PeerCall<?> call, PeerAnswer.Replica described) {
+    private void check(Region region, RemoteCall<?> call, RemoteAnswer.Replica described) {
         regions.put(call.target().toReplicaId(), region);
-        for (ReplicaProgress.ToPeer progress : described.progress().peers()) {
+        for (ReplicaProgress.ToRemote progress : described.progress().remotes()) {
             Region peer = regions.get(progress.replicaId());
             if (progress.findings()
                             > reconciledWrites(progress.replicaId(), call.target().toReplicaId())

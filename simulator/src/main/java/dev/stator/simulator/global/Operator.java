@@ -87,7 +87,7 @@ final class Operator {
                     () ->
                             region.global()
                                     .filter(global ->
-                                            global.isSettled()
+                                            global.areAllActive()
                                                     && global.replicas().size() == holders.size())
                                     .isPresent());
         }
@@ -279,7 +279,7 @@ final class Operator {
 
     private static boolean isDeleted(Region region) {
         return region.table()
-                .map(table -> table.shownStatus() == TableStatus.DELETING)
+                .map(table -> table.effectiveStatus() == TableStatus.DELETING)
                 .orElse(true);
     }
 

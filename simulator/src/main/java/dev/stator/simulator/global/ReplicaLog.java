@@ -1,7 +1,7 @@
 package dev.stator.simulator.global;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.protocol.format.Command;
@@ -37,7 +37,7 @@ final class ReplicaLog {
     record Row(PlacementKey key, Version version, Optional<Item> item) {
         /** Returns the client's write that has made the item; zero for a tombstone. */
         long writeId() {
-            return item.map(ItemForm::writeId).orElse(0L);
+            return item.map(WorkloadItems::writeId).orElse(0L);
         }
 
         @Override
@@ -138,7 +138,7 @@ final class ReplicaLog {
                     take(write, isGlobal, listener);
                 }
             } else if (write instanceof StoreWrite.Put put
-                    && Arrays.equals(put.key(), StoreKey.catalog(new GroupId(group)))) {
+                    && Arrays.equals(put.key(), StoreKey.metadata(new GroupId(group)))) {
                 define(batch, put, listener);
             }
         }
@@ -152,9 +152,9 @@ final class ReplicaLog {
         Command.TableDefined defined =
                 (Command.TableDefined)
                         CommandCodec.decode(SealedRow.open(catalog.value().toArray()));
-        GlobalTable.Definition global = defined.catalog().definition().global();
+        GlobalTable.Definition global = defined.metadata().definition().global();
         if (globalGroups.contains(batch.groupId())
-                && (global == null || global.peerIds().isEmpty())) {
+                && (global == null || global.remoteIds().isEmpty())) {
             listener.becameRegional();
         }
         if (global != null) {
@@ -194,7 +194,8 @@ final class ReplicaLog {
                     listener);
         } else if (write instanceof StoreWrite.Put put) {
             StoredItem stored = StoredItem.parse(put.value());
-            if (ItemForm.writeId(stored.item()) != 0) { // The server's own tables have no such id.
+            if (WorkloadItems.writeId(stored.item())
+                    != 0) { // The server's own tables have no such id.
                 tableId = table;
                 itemWrites.add(write);
                 put(

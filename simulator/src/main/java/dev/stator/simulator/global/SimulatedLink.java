@@ -1,8 +1,8 @@
 package dev.stator.simulator.global;
 
 import dev.stator.model.error.ApiError;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.router.admission.ThrottlingErrors;
 import dev.stator.router.operations.context.Peers;
@@ -66,10 +66,10 @@ final class SimulatedLink {
     /** Sees what the regions tell each other. */
     interface Tap {
         /** Returns what the region gets in place of the call. */
-        PeerCall<?> arriving(Region region, PeerCall<?> call);
+        RemoteCall<?> arriving(Region region, RemoteCall<?> call);
 
         /** Returns what the caller gets in place of the answer. */
-        PeerAnswer answered(Region region, PeerCall<?> call, PeerAnswer answer);
+        RemoteAnswer answered(Region region, RemoteCall<?> call, RemoteAnswer answer);
 
         /** A copy of the region, at another site, sends writes. */
         void secondClusterWrites(String region);
@@ -201,12 +201,12 @@ final class SimulatedLink {
             }
 
             @Override
-            public <R extends PeerAnswer> void call(
+            public <R extends RemoteAnswer> void call(
                     String region,
-                    PeerCall<R> call,
+                    RemoteCall<R> call,
                     Consumer<R> answered,
                     Consumer<ApiError> failed) {
-                if (!site.equals(own) && call instanceof PeerCall.ApplyWrites) {
+                if (!site.equals(own) && call instanceof RemoteCall.ApplyWrites) {
                     tap.secondClusterWrites(own);
                 }
                 boolean[] hasEnded = new boolean[1];
@@ -225,16 +225,16 @@ final class SimulatedLink {
         };
     }
 
-    private byte[] silenceOf(String region, PeerCall<?> call) {
+    private byte[] silenceOf(String region, RemoteCall<?> call) {
         return plan.bug() == PlantedBug.SILENCE_AS_REMOVAL
-                        && call instanceof PeerCall.DescribeReplica
-                ? LinkCodec.encode(new PeerAnswer.Removed())
+                        && call instanceof RemoteCall.DescribeReplica
+                ? LinkCodec.encode(new RemoteAnswer.Removed())
                 : LinkCodec.encode(
                         new ApiError.ServiceUnavailable(
                                 "The region " + region + " is unreachable"));
     }
 
-    private void send(Way way, PeerCall<?> call, Consumer<byte[]> end, Runnable reset) {
+    private void send(Way way, RemoteCall<?> call, Consumer<byte[]> end, Runnable reset) {
         calls++;
         byte[] bytes = LinkCodec.encode(call);
         if (blocked.contains(way)) {
@@ -250,7 +250,7 @@ final class SimulatedLink {
                 way,
                 () -> serve(way, bytes, answer -> carry(back, () -> end.accept(answer), reset)),
                 reset);
-        if (call instanceof PeerCall.ApplyWrites && random.nextInt(HELD_ONE_IN) == 0) {
+        if (call instanceof RemoteCall.ApplyWrites && random.nextInt(HELD_ONE_IN) == 0) {
             held.add(() -> serve(way, bytes, _ -> {}));
         }
     }
@@ -273,7 +273,7 @@ final class SimulatedLink {
 
     private void serve(Way way, byte[] bytes, Consumer<byte[]> answer) {
         Region region = Objects.requireNonNull(regions.get(way.to()));
-        PeerCall<?> call;
+        RemoteCall<?> call;
         try {
             call = tap.arriving(region, LinkCodec.decodeCall(bytes));
         } catch (LinkCodec.UnreadableCall e) {
@@ -282,13 +282,15 @@ final class SimulatedLink {
         region.send(
                 new PeerRequest(way.from(), call),
                 response -> {
-                    PeerAnswer given =
+                    RemoteAnswer given =
                             tap.answered(region, call, ((PeerResponse) response).answer());
-                    if (given instanceof PeerAnswer.Admission(PeerAnswer.Verdict verdict, long _)
-                            && verdict == PeerAnswer.Verdict.RESTORED) {
+                    if (given
+                                    instanceof
+                                    RemoteAnswer.Admission(RemoteAnswer.Verdict verdict, long _)
+                            && verdict == RemoteAnswer.Verdict.RESTORED) {
                         simulation.happened(RareEvent.RESTORE_TOLD);
                     }
-                    if (region instanceof HomeRegion && call instanceof PeerCall.ApplyWrites) {
+                    if (region instanceof HomeRegion && call instanceof RemoteCall.ApplyWrites) {
                         simulation.happened(RareEvent.WRITES_REPLICATED);
                     }
                     answer.accept(LinkCodec.encode(given));
@@ -302,7 +304,7 @@ final class SimulatedLink {
                                         "replicated writes are never throttled, but %s answers %s"
                                                 .formatted(region.name, Words.of(error)));
                     }
-                    if (error.equals(PeerCall.ApplyWrites.OUTDATED_ROUND)) {
+                    if (error.equals(RemoteCall.ApplyWrites.OUTDATED_ROUND)) {
                         simulation.happened(RareEvent.LATE_WRITES_FENCED);
                     }
                     answer.accept(LinkCodec.encode(error));

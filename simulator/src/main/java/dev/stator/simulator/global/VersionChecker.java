@@ -1,6 +1,6 @@
 package dev.stator.simulator.global;
 
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
@@ -257,7 +257,7 @@ final class VersionChecker {
                 }
                 return;
             }
-            if (row.item().filter(item -> item.get(ItemForm.COUNT) != null).isPresent()) {
+            if (row.item().filter(item -> item.get(WorkloadItems.COUNT) != null).isPresent()) {
                 expiries.add(expiryOf(row));
             }
             if (before != null && isKept(before, row)) {

@@ -83,7 +83,7 @@ final class AnswersUncommitted implements ShardPlant {
                     Command.RecordsInLog _,
                     Command.Scrubbed _,
                     Command.TimestampsBounded _,
-                    Command.RecordsTrimmed _ ->
+                    Command.RecordsTruncated _ ->
                     List.of();
         };
     }

@@ -41,8 +41,8 @@ final class ForgetsPrepared implements ShardPlant {
             return Optional.of(envelope);
         }
         Place place = new Place(group, prepare.key());
-        TransactionId other = prepared.put(place, prepare.mark().id());
-        if (other == null || other.equals(prepare.mark().id())) {
+        TransactionId other = prepared.put(place, prepare.intent().id());
+        if (other == null || other.equals(prepare.intent().id())) {
             return Optional.of(envelope);
         }
         gate.deliverAfter(AFTERWARDS_NANOS, envelope);

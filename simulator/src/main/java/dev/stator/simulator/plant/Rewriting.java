@@ -7,9 +7,9 @@ import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.protocol.format.ReplicaRecordCodec;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.messages.Envelope;
-import dev.stator.protocol.messages.HealingMessage.RecordsFound;
 import dev.stator.protocol.messages.IndexMessage;
 import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsFound;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -33,9 +33,9 @@ final class Rewriting {
                 GroupMessage empty =
                         new GroupMessage.Promise(
                                 promise.ballot(),
-                                promise.trimmedLsn(),
+                                promise.truncatedLsn(),
                                 Ballot.NONE,
-                                promise.trimmedLsn());
+                                promise.truncatedLsn());
                 return new Envelope(
                         envelope.from(), envelope.to(), new Message.Replication(group, empty));
             }
@@ -136,7 +136,7 @@ final class Rewriting {
     static final class SkipsIndexChanges implements ShardPlant {
         @Override
         public Envelope leaving(Envelope envelope) {
-            if (envelope.message() instanceof IndexMessage.TakeChanges piece
+            if (envelope.message() instanceof IndexMessage.ApplyChanges piece
                     && piece.command().size() > 0
                     && CommandCodec.decode(piece.command().unsafeArray())
                             instanceof Command.IndexChanges(var source, var position, var changes)
@@ -145,7 +145,7 @@ final class Rewriting {
                         new Command.IndexChanges(
                                 source, position, changes.subList(0, changes.size() - 1));
                 Message told =
-                        new IndexMessage.TakeChanges(
+                        new IndexMessage.ApplyChanges(
                                 piece.callId(),
                                 piece.group(),
                                 source,

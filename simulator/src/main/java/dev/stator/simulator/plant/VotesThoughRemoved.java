@@ -53,8 +53,8 @@ final class VotesThoughRemoved implements ShardPlant {
         if (envelope.message() instanceof Message.Replication(GroupId group, var message)
                 && removed.contains(group)) {
             switch (message) {
-                case GroupMessage.Inquiry(Ballot ballot) ->
-                        answer(envelope, group, new GroupMessage.InquiryAnswer(ballot, false));
+                case GroupMessage.PreVote(Ballot ballot) ->
+                        answer(envelope, group, new GroupMessage.PreVoteAnswer(ballot, false));
                 case GroupMessage.Prepare(Ballot ballot, var _) ->
                         answer(
                                 envelope,

@@ -5,7 +5,7 @@ import dev.stator.archive.objects.ObjectStore;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.replication.GroupId;
@@ -48,20 +48,20 @@ public final class WrongArchives {
         if (!hidesBackups && bug != PlantedBug.HIDE_LOST_WINDOWS) {
             return status;
         }
-        ArchivedMoments right = status.moments();
-        Set<ArchiveAssignment.Pin> all = new HashSet<>(right.wholePins());
+        RestorableSpans right = status.spans();
+        Set<ArchiveAssignment.Pin> all = new HashSet<>(right.intactPins());
         all.addAll(right.lostPins().keySet());
-        ArchivedMoments wrong =
-                new ArchivedMoments(
-                        hidesBackups ? all : right.wholePins(),
-                        right.reaches(),
-                        right.givenUp(),
+        RestorableSpans wrong =
+                new RestorableSpans(
+                        hidesBackups ? all : right.intactPins(),
+                        right.progress(),
+                        right.oversized(),
                         right.isFull(),
                         hidesBackups ? right.losses() : List.of(),
                         hidesBackups ? Map.of() : right.lostPins(),
                         right.retentionMicros(),
                         right.clockGaps(),
-                        right.reachedLsns(),
+                        right.compactedLsns(),
                         right.writesDigest(),
                         right.backupsChecked());
         return new ArchiveStatus(
@@ -72,7 +72,7 @@ public final class WrongArchives {
                 status.manifest(),
                 status.windows(),
                 status.findings(),
-                status.wantedBases(),
+                status.wantedFullCopies(),
                 status.check(),
                 wrong);
     }
@@ -139,21 +139,23 @@ public final class WrongArchives {
         public void give(ArchiveRecord record) {
             spool.give(
                     switch (record) {
-                        case ArchiveRecord.Mark mark when bug == PlantedBug.SETTLE_ABOVE_PREPARED ->
-                                new ArchiveRecord.Mark(
+                        case ArchiveRecord.Watermark mark
+                                when bug == PlantedBug.SETTLE_ABOVE_PREPARED ->
+                                new ArchiveRecord.Watermark(
                                         mark.group(),
                                         mark.table(),
                                         mark.lsn(),
                                         mark.range(),
-                                        Math.max(mark.settledMicros(), laggedMicros.getAsLong()),
-                                        mark.demand(),
-                                        mark.dating());
-                        case ArchiveRecord.BasePage page when bug == PlantedBug.BASE_SKIPS_ITEM ->
-                                new ArchiveRecord.BasePage(
+                                        Math.max(mark.closedMicros(), laggedMicros.getAsLong()),
+                                        mark.uploadRequest(),
+                                        mark.timeRecord());
+                        case ArchiveRecord.FullCopyPage page
+                                when bug == PlantedBug.BASE_SKIPS_ITEM ->
+                                new ArchiveRecord.FullCopyPage(
                                         page.group(),
                                         page.table(),
                                         page.lsn(),
-                                        page.baseId(),
+                                        page.copyId(),
                                         page.page(),
                                         butLast(page.versions()));
                         default -> record;

@@ -36,7 +36,7 @@ final class WrongElections {
             long seen = lastAnswers.getOrDefault(envelope.from().node(), 0L);
             NodeMessage hearing =
                     new NodeMessage.Heartbeat(
-                            beat.incarnation(), beat.sequence(), seen, beat.ceded());
+                            beat.incarnation(), beat.sequence(), seen, beat.steppedDown());
             return Optional.of(
                     new Envelope(
                             envelope.from(), envelope.to(), new Message.BetweenNodes(hearing)));
@@ -49,8 +49,8 @@ final class WrongElections {
         public Envelope leaving(Envelope envelope) {
             if (envelope.message()
                     instanceof
-                    Message.Replication(GroupId group, GroupMessage.InquiryAnswer told)) {
-                GroupMessage denial = new GroupMessage.InquiryAnswer(told.ballot(), false);
+                    Message.Replication(GroupId group, GroupMessage.PreVoteAnswer told)) {
+                GroupMessage denial = new GroupMessage.PreVoteAnswer(told.ballot(), false);
                 return new Envelope(
                         envelope.from(), envelope.to(), new Message.Replication(group, denial));
             }

@@ -1,10 +1,10 @@
 package dev.stator.simulator.plant;
 
-import dev.stator.bootstrap.formation.DiskQuestion;
-import dev.stator.bootstrap.formation.DiskQuestion.Tell;
-import dev.stator.bootstrap.formation.Hello;
-import dev.stator.bootstrap.formation.Inquiry;
+import dev.stator.bootstrap.formation.Handshake;
 import dev.stator.bootstrap.formation.JoinMessage;
+import dev.stator.bootstrap.formation.ReplacementMessage;
+import dev.stator.bootstrap.formation.ReplacementMessage.MemberInfo;
+import dev.stator.bootstrap.formation.StartCheckMessage;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 
@@ -15,40 +15,40 @@ public final class WrongEntries {
     /** Returns what is sent in the place of a message. */
     public static byte[] message(PlantedBug bug, byte[] meant) {
         if (bug == PlantedBug.TELL_NO_GROUPS
-                && DiskQuestion.decode(meant).orElse(null) instanceof Tell tell) {
-            return new Tell(
+                && ReplacementMessage.decode(meant).orElse(null) instanceof MemberInfo tell) {
+            return new MemberInfo(
                             tell.name(),
                             tell.node(),
-                            tell.lastRun(),
+                            tell.lastIncarnation(),
                             GroupId.SYSTEM.value(),
                             tell.level())
                     .encode();
         }
         if (bug == PlantedBug.HIDE_GENESIS_FROM_STRANGERS
-                && DiskQuestion.decode(meant).isEmpty()
+                && ReplacementMessage.decode(meant).isEmpty()
                 && JoinMessage.decode(meant).isEmpty()) {
-            return forStranger(Hello.decode(meant)).encode();
+            return forStranger(Handshake.decode(meant)).encode();
         }
         return meant;
     }
 
-    private static Hello forStranger(Hello hello) {
+    private static Handshake forStranger(Handshake hello) {
         NodeId receiver = hello.receiver();
-        return new Hello(
+        return new Handshake(
                 hello.name(),
                 hello.node(),
                 receiver,
                 hello.nodeList(),
-                hello.genesis().filter(genesis -> genesis.nameOf(receiver).isPresent()),
-                hello.answered(),
+                hello.initialCluster().filter(genesis -> genesis.nameOf(receiver).isPresent()),
+                hello.wantsAnswer(),
                 hello.roles(),
                 hello.shards());
     }
 
     /** Returns what is sent in the place of the answer to an inquiry. */
-    public static Inquiry answer(PlantedBug bug, Inquiry meant) {
+    public static StartCheckMessage answer(PlantedBug bug, StartCheckMessage meant) {
         return bug == PlantedBug.HIDE_GENESIS_FROM_STRANGERS || bug.admitsAnyRun()
-                ? new Inquiry.InNoCluster()
+                ? new StartCheckMessage.InNoCluster()
                 : meant;
     }
 }

@@ -231,7 +231,10 @@ public final class ProtocolRecorder implements ClusterObserver {
 
         private static ProtocolStep.Accept said(GroupMessage.Accept accept) {
             return new ProtocolStep.Accept(
-                    accept.ballot(), accept.previousLsn(), accept.committedLsn(), accept.trimLsn());
+                    accept.ballot(),
+                    accept.previousLsn(),
+                    accept.committedLsn(),
+                    accept.truncateLsn());
         }
 
         @Override
@@ -253,7 +256,7 @@ public final class ProtocolRecorder implements ClusterObserver {
                                         promise.ballot(),
                                         promise.lastLsn(),
                                         promise.lastBallot(),
-                                        promise.trimmedLsn()));
+                                        promise.truncatedLsn()));
                 case GroupMessage.Accept accept ->
                         add(
                                 new ProtocolStep.SentAccept(
@@ -265,8 +268,8 @@ public final class ProtocolRecorder implements ClusterObserver {
                         add(
                                 new ProtocolStep.SentAccepted(
                                         replica, accepted.ballot(), accepted.lsn()));
-                case GroupMessage.Inquiry _,
-                        GroupMessage.InquiryAnswer _,
+                case GroupMessage.PreVote _,
+                        GroupMessage.PreVoteAnswer _,
                         GroupMessage.Refusal _,
                         GroupMessage.Fetch _,
                         GroupMessage.Fetched _,
@@ -274,10 +277,10 @@ public final class ProtocolRecorder implements ClusterObserver {
                         GroupMessage.LogLost _,
                         GroupMessage.Readmission _,
                         GroupMessage.Removed _,
-                        GroupMessage.Unfilled _,
+                        GroupMessage.StoreEmpty _,
                         GroupMessage.LogStart _,
                         GroupMessage.Left _,
-                        GroupMessage.HandedOver _,
+                        GroupMessage.LeadershipTransfer _,
                         GroupMessage.Resigned _ -> {}
             }
         }

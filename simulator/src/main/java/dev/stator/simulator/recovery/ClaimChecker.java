@@ -5,8 +5,8 @@ import dev.stator.model.admin.ArchiveCall.Loss;
 import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.protocol.archive.ArchiveListing;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.recovery.Promises.Moment;
@@ -89,7 +89,7 @@ final class ClaimChecker {
             api.losses().stream()
                     .filter(loss ->
                             loss.kind() == LossKind.WINDOW
-                                    && loss.detail().endsWith(ArchivedMoments.WRONG_CLOCK))
+                                    && loss.detail().endsWith(RestorableSpans.WRONG_CLOCK))
                     .forEach(site::accept);
         }
     }
@@ -149,7 +149,7 @@ final class ClaimChecker {
 
     /** After a restart, a slow clock's gap may grow by an hour, as docs/adr/clocks.md says. */
     private boolean mayLateWatermarkTake(Moment moment) {
-        long hourMillis = TimeUnit.MICROSECONDS.toMillis(Dating.AHEAD_BEFORE_MICROS);
+        long hourMillis = TimeUnit.MICROSECONDS.toMillis(TimeRecord.AHEAD_BEFORE_MICROS);
         return site.corrections.stream()
                 .filter(correction -> correction.starts() < site.starts())
                 .map(Site.Correction::atMillis)
@@ -160,7 +160,7 @@ final class ClaimChecker {
      * Gives up the promise of a moment that is refused for a wrong clock, which must be reported.
      */
     boolean releaseIfClockRefuses(Moment moment, Optional<String> failure) {
-        if (failure.filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK)).isEmpty()) {
+        if (failure.filter(why -> why.contains(RestorableSpans.WRONG_CLOCK)).isEmpty()) {
             return false;
         }
         checkWrongClockIsReported(moment);
@@ -243,7 +243,7 @@ final class ClaimChecker {
         Optional<String> failure = restores.failureOf(moment);
         // A leader may tell of its clock's jump only after the moment was offered.
         boolean isTakenBack =
-                failure.filter(why -> why.contains(ArchivedMoments.WRONG_CLOCK)).isPresent()
+                failure.filter(why -> why.contains(RestorableSpans.WRONG_CLOCK)).isPresent()
                         && isClaimed
                         && !isInWindow(moment, api.archive());
         if (isClaimed && !isTakenBack && !site.hasBoundTaken(moment)) {

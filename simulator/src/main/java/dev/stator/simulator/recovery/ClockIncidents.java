@@ -5,7 +5,7 @@ import dev.stator.model.admin.ArchiveCall.LossKind;
 import dev.stator.model.admin.ControlCall.AcceptLoss;
 import dev.stator.protocol.clock.ClockComparison;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -32,9 +32,9 @@ final class ClockIncidents {
     private static final List<Duration> RUN_AHEAD_ERRORS =
             List.of(Duration.ofSeconds(8), Duration.ofMinutes(2), Duration.ofMinutes(20));
     private static final Duration SET_BACK_MAX =
-            Duration.of(Dating.SET_BACK_MICROS_MAX, ChronoUnit.MICROS);
+            Duration.of(TimeRecord.SET_BACK_MICROS_MAX, ChronoUnit.MICROS);
     private static final Duration AHEAD_BEFORE =
-            Duration.of(Dating.AHEAD_BEFORE_MICROS, ChronoUnit.MICROS);
+            Duration.of(TimeRecord.AHEAD_BEFORE_MICROS, ChronoUnit.MICROS);
 
     /** A gap begins at the last watermark, which is no older than this. */
     private static final Duration MARGIN = Duration.ofMinutes(1);
@@ -64,7 +64,7 @@ final class ClockIncidents {
         boolean followsMost = random.nextBoolean();
         List<SimulatedNode> nodes =
                 isAll ? site.cluster.nodes() : List.of(site.any(site.cluster.nodes()));
-        site.cluster.dateAsAt(followsMost ? FeatureLevel.HIGHEST : FeatureLevel.DATINGS);
+        site.cluster.dateAsAt(followsMost ? FeatureLevel.HIGHEST : FeatureLevel.TIME_RECORDS);
         site.simulation.happened(
                 isAhead ? RareEvent.WALL_CLOCK_HOURS_AHEAD : RareEvent.WALL_CLOCK_HOURS_BEHIND);
         long beganMillis = api.nowMillis();

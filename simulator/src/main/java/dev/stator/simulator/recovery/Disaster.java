@@ -69,7 +69,7 @@ final class Disaster {
         run(
                 site,
                 query(
-                        query.run(),
+                        query.invocation(),
                         Optional.of(plan.summary().old().epoch()),
                         Optional.of(atMillis)),
                 plan);

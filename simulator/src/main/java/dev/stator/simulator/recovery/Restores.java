@@ -11,7 +11,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.importexport.BucketPath;
 import dev.stator.protocol.importexport.ExportFilter;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.admin.OperatorRequest;
@@ -124,8 +124,11 @@ final class Restores {
     Optional<String> failureOfTransfer(Moment moment) {
         String target = site.newName("imported");
         long calledMillis = api.nowMillis();
-        TransferSpec.Format format =
-                site.any(List.of(TransferSpec.Format.DYNAMODB_JSON, TransferSpec.Format.ION));
+        ImportExportSpec.Format format =
+                site.any(
+                        List.of(
+                                ImportExportSpec.Format.DYNAMODB_JSON,
+                                ImportExportSpec.Format.ION));
         String table =
                 api.get(
                                 new DescribeTableRequest(moment.table().name()),
@@ -138,13 +141,13 @@ final class Restores {
                         new ExportTableToPointInTimeRequest(
                                 table,
                                 Optional.of(target),
-                                new TransferSpec.Export(
+                                new ImportExportSpec.Export(
                                         pathOf(target),
                                         format,
                                         false,
                                         Optional.of(moment.millis()),
                                         Optional.empty(),
-                                        TransferSpec.Sse.NONE,
+                                        ImportExportSpec.Sse.NONE,
                                         ExportFilter.NONE)),
                         JOB_MAX);
         TransferResponse begun =
@@ -156,13 +159,13 @@ final class Restores {
         if (export.state() != Job.State.DONE) {
             return Optional.of("its export has not succeeded: " + export.detail());
         }
-        TransferSpec.Import spec =
-                new TransferSpec.Import(
+        ImportExportSpec.Import spec =
+                new ImportExportSpec.Import(
                         pathOf(
                                 "%s/AWSDynamoDB/%s/data/"
                                         .formatted(target, begun.transfer().name())),
                         format,
-                        TransferSpec.Compression.GZIP,
+                        ImportExportSpec.Compression.GZIP,
                         Optional.empty(),
                         List.of(),
                         Optional.empty());
@@ -221,9 +224,10 @@ final class Restores {
         Job job =
                 awaitEnd(each ->
                         target.equals(
-                                switch (each.subject()) {
+                                switch (each.definition()) {
                                     case Job.Restoring restoring -> restoring.targetName();
-                                    case Job.Transferring transferring -> transferring.tableName();
+                                    case Job.ImportingExporting transferring ->
+                                            transferring.tableName();
                                 }));
         site.note("%s from %s is %s %s".formatted(target, source, job.state(), job.detail()));
         api.until(

@@ -264,7 +264,7 @@ final class Site {
         long fromMillis =
                 isShort
                         ? TimeUnit.MICROSECONDS.toMillis(
-                                told.backup().moment().orElseThrow().atMicros())
+                                told.backup().restorePoint().orElseThrow().atMicros())
                         : api.nowMillis();
         promises.backups.add(
                 new Saved(

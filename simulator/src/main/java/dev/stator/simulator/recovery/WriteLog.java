@@ -1,7 +1,7 @@
 package dev.stator.simulator.recovery;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ final class WriteLog {
     }
 
     static String keyOf(Item item) {
-        return ItemForm.key("", item).partition();
+        return WorkloadItems.key("", item).partition();
     }
 
     /**
@@ -134,6 +134,6 @@ final class WriteLog {
     }
 
     private static String describe(Optional<Item> item) {
-        return item.map(put -> "the item of write " + ItemForm.writeId(put)).orElse("no item");
+        return item.map(put -> "the item of write " + WorkloadItems.writeId(put)).orElse("no item");
     }
 }

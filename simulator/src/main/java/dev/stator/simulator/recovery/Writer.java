@@ -9,7 +9,7 @@ import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.router.operations.items.DeleteItemRequest;
 import dev.stator.router.operations.items.PutItemRequest;
 import dev.stator.simulator.engine.Simulation;
@@ -87,13 +87,14 @@ final class Writer {
     private void write(Table table) {
         String key = "item" + random.nextInt(KEYS);
         AttributesBuilder attributes = new AttributesBuilder();
-        attributes.put(ItemForm.PARTITION_KEY, new AttributeValue.S(key));
+        attributes.put(WorkloadItems.PARTITION_KEY, new AttributeValue.S(key));
         boolean puts = random.nextInt(DELETE_ONE_IN) > 0;
         if (puts) {
             byte[] value = new byte[1 + random.nextInt(VALUE_BYTES_MAX)];
             random.nextBytes(value);
-            attributes.put(ItemForm.WRITE, ItemForm.number(++written));
-            attributes.put(ItemForm.VALUE, new AttributeValue.S(HexFormat.of().formatHex(value)));
+            attributes.put(WorkloadItems.WRITE, WorkloadItems.number(++written));
+            attributes.put(
+                    WorkloadItems.VALUE, new AttributeValue.S(HexFormat.of().formatHex(value)));
         }
         Item item = attributes.toItem();
         WriteLog.Write write =

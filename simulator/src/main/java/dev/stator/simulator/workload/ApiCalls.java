@@ -19,8 +19,8 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.items.BatchWriteItemRequest;
 import dev.stator.router.operations.items.DeleteItemRequest;
@@ -45,7 +45,7 @@ public final class ApiCalls {
     public static ApiRequest get(ItemKey key, boolean consistent) {
         return new GetItemRequest(
                 key.table(),
-                ItemForm.keyItem(key),
+                WorkloadItems.keyItem(key),
                 ReadProjection.NONE,
                 consistent,
                 ExpressionAttributes.NONE,
@@ -70,7 +70,7 @@ public final class ApiCalls {
             case ItemCall.Put(var image, var _) ->
                     new PutItemRequest(
                             key.table(),
-                            ItemForm.item(key, image, write.id(), paddingBytes),
+                            WorkloadItems.item(key, image, write.id(), paddingBytes),
                             condition,
                             attributes(values),
                             returns);
@@ -78,7 +78,7 @@ public final class ApiCalls {
                 String expression = expression(update, write.id(), values);
                 yield new UpdateItemRequest(
                         key.table(),
-                        ItemForm.keyItem(key),
+                        WorkloadItems.keyItem(key),
                         ItemUpdate.of(expression),
                         condition,
                         attributes(values),
@@ -87,7 +87,7 @@ public final class ApiCalls {
             case ItemCall.Delete _ ->
                     new DeleteItemRequest(
                             key.table(),
-                            ItemForm.keyItem(key),
+                            WorkloadItems.keyItem(key),
                             condition,
                             attributes(values),
                             returns);
@@ -112,8 +112,8 @@ public final class ApiCalls {
 
     private static WriteRequest inBatch(Write write) {
         return write.call() instanceof ItemCall.Put put
-                ? new WriteRequest.Put(ItemForm.item(write.key(), put.image(), write.id(), 0))
-                : new WriteRequest.Delete(ItemForm.keyItem(write.key()));
+                ? new WriteRequest.Put(WorkloadItems.item(write.key(), put.image(), write.id(), 0))
+                : new WriteRequest.Delete(WorkloadItems.keyItem(write.key()));
     }
 
     /** What an item must be like, though nothing is done to it. */
@@ -131,7 +131,7 @@ public final class ApiCalls {
             items.add(
                     transacted(
                             check.key(),
-                            new TransactedChange.ConditionCheck(ItemForm.keyItem(check.key())),
+                            new TransactedChange.ConditionCheck(WorkloadItems.keyItem(check.key())),
                             condition,
                             values));
         }
@@ -149,11 +149,13 @@ public final class ApiCalls {
         TransactedChange change =
                 switch (write.call()) {
                     case ItemCall.Put(var image, var _) ->
-                            new TransactedChange.Put(ItemForm.item(key, image, write.id(), 0));
+                            new TransactedChange.Put(WorkloadItems.item(key, image, write.id(), 0));
                     case ItemCall.Update update ->
                             new TransactedChange.Update(
-                                    ItemForm.keyItem(key), expression(update, write.id(), values));
-                    case ItemCall.Delete _ -> new TransactedChange.Delete(ItemForm.keyItem(key));
+                                    WorkloadItems.keyItem(key),
+                                    expression(update, write.id(), values));
+                    case ItemCall.Delete _ ->
+                            new TransactedChange.Delete(WorkloadItems.keyItem(key));
                     case ItemCall.Read _ ->
                             throw new IllegalArgumentException("not a write: " + write);
                 };
@@ -175,7 +177,7 @@ public final class ApiCalls {
             items.add(
                     new TransactGetItem(
                             key.table(),
-                            ItemForm.keyItem(key),
+                            WorkloadItems.keyItem(key),
                             ReadProjection.NONE,
                             ExpressionAttributes.NONE,
                             Optional.empty()));
@@ -188,27 +190,27 @@ public final class ApiCalls {
         return switch (guard) {
             case Guard.None() -> WriteCondition.NONE;
             case Guard.Absent() ->
-                    WriteCondition.of("attribute_not_exists(" + ItemForm.PARTITION_KEY + ")");
+                    WriteCondition.of("attribute_not_exists(" + WorkloadItems.PARTITION_KEY + ")");
             case Guard.TokenIs(long token) -> {
-                values.put(":seen", ItemForm.token(token));
-                yield WriteCondition.of(ItemForm.VALUE + " = :seen");
+                values.put(":seen", WorkloadItems.token(token));
+                yield WriteCondition.of(WorkloadItems.VALUE + " = :seen");
             }
         };
     }
 
     private static String expression(
             ItemCall.Update update, long writeId, SequencedMap<String, AttributeValue> values) {
-        values.put(":write", ItemForm.number(writeId));
-        StringBuilder expression = new StringBuilder("SET " + ItemForm.WRITE + " = :write");
+        values.put(":write", WorkloadItems.number(writeId));
+        StringBuilder expression = new StringBuilder("SET " + WorkloadItems.WRITE + " = :write");
         update.token()
                 .ifPresent(token -> {
-                    values.put(":token", ItemForm.token(token));
-                    expression.append(", " + ItemForm.VALUE + " = :token");
+                    values.put(":token", WorkloadItems.token(token));
+                    expression.append(", " + WorkloadItems.VALUE + " = :token");
                 });
         update.added()
                 .ifPresent(added -> {
-                    values.put(":added", ItemForm.number(added));
-                    expression.append(" ADD " + ItemForm.COUNT + " :added");
+                    values.put(":added", WorkloadItems.number(added));
+                    expression.append(" ADD " + WorkloadItems.COUNT + " :added");
                 });
         return expression.toString();
     }
@@ -227,7 +229,7 @@ public final class ApiCalls {
         values.put(":pk", new AttributeValue.S(partition));
         RangeRead read = range(paging).expressionAttributes(attributes(values)).build();
         return new QueryRequest(
-                table, QueryKeyCondition.of(ItemForm.PARTITION_KEY + " = :pk"), forward, read);
+                table, QueryKeyCondition.of(WorkloadItems.PARTITION_KEY + " = :pk"), forward, read);
     }
 
     static ApiRequest scan(SimulatedTable table, Paging paging) {

@@ -11,12 +11,12 @@ import dev.stator.api.shapes.UpdateItemResponse;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
+import dev.stator.model.history.WorkloadItems;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -225,7 +225,7 @@ final class Client {
     }
 
     private static ItemImage image(Optional<Item> item) {
-        return item.map(ItemForm::image).orElse(ItemImage.ABSENT);
+        return item.map(WorkloadItems::image).orElse(ItemImage.ABSENT);
     }
 
     private void record(
@@ -350,7 +350,8 @@ final class Client {
                 ApiCalls.get(key, workload.consistencyAsked()),
                 end -> {
                     if (end instanceof Connection.End.Served(GetItemResponse response)) {
-                        Sighting sighting = workload.sawConsistently(key, response, calledNanos);
+                        ObservedItem sighting =
+                                workload.sawConsistently(key, response, calledNanos);
                         ItemOutcome seen = new ItemOutcome.Seen(sighting.image());
                         record(key, number, new ItemCall.Read(), seen, calledNanos);
                         then.accept(sighting.image());
@@ -370,7 +371,7 @@ final class Client {
                     if (end instanceof Connection.End.Served(GetItemResponse response)) {
                         response.item()
                                 .ifPresent(item -> workload.checkers().origin().seen(key, item));
-                        Sighting seen = Sighting.of(response.item());
+                        ObservedItem seen = ObservedItem.of(response.item());
                         workload.checkers().eventual().read(key, storeKey, seen, calledNanos);
                     }
                     start();

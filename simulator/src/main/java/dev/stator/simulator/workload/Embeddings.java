@@ -7,7 +7,7 @@ import dev.stator.api.shapes.ThroughputSettings;
 import dev.stator.api.shapes.VectorIndex;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.DistanceFunction;
 import dev.stator.model.table.ProjectionType;
@@ -48,8 +48,8 @@ public final class Embeddings {
         return TableCreation.builder(table, true, false)
                 .attributeDefinitions(
                         List.of(
-                                new AttributeDefinition(ItemForm.PARTITION_KEY, ScalarType.S),
-                                new AttributeDefinition(ItemForm.SORT_KEY, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.PARTITION_KEY, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.SORT_KEY, ScalarType.S),
                                 TENANT,
                                 PRICE))
                 .vectorIndexes(List.of(index(kind), index(kind + 1)))
@@ -105,7 +105,7 @@ public final class Embeddings {
                         ? new IndexProjection(Optional.of(ProjectionType.ALL), Optional.empty())
                         : new IndexProjection(
                                 Optional.of(ProjectionType.INCLUDE),
-                                Optional.of(List.of(ItemForm.WRITE))));
+                                Optional.of(List.of(WorkloadItems.WRITE))));
     }
 
     /** Gives most puts a vector, a tenant and a price, which follow from the write's identifier. */
@@ -113,11 +113,11 @@ public final class Embeddings {
         if (!(request instanceof PutItemRequest put)) {
             return request;
         }
-        SplittableRandom random = new SplittableRandom(ItemForm.writeId(put.item()));
+        SplittableRandom random = new SplittableRandom(WorkloadItems.writeId(put.item()));
         SequencedMap<String, AttributeValue> item = new LinkedHashMap<>();
         item.put(Search.VECTOR, new AttributeValue.L(anyVector(random)));
-        item.put(Search.TENANT, ItemForm.token(random.nextInt(TENANTS)));
-        item.put(Search.PRICE, ItemForm.number(random.nextInt(PRICES)));
+        item.put(Search.TENANT, WorkloadItems.token(random.nextInt(TENANTS)));
+        item.put(Search.PRICE, WorkloadItems.number(random.nextInt(PRICES)));
         item.keySet().removeIf(_ -> random.nextInt(6) == 0);
         item.putAll(put.item().attributes());
         return new PutItemRequest(
@@ -131,7 +131,9 @@ public final class Embeddings {
     /** Short vectors tie, and differ by less than the rounding of a block that has long ones. */
     private static List<AttributeValue> anyVector(SplittableRandom random) {
         int bound = random.nextBoolean() ? 1 : 1_000;
-        return random.longs(DIMENSIONS, -bound, bound + 1L).mapToObj(ItemForm::number).toList();
+        return random.longs(DIMENSIONS, -bound, bound + 1L)
+                .mapToObj(WorkloadItems::number)
+                .toList();
     }
 
     static Search anySearch(SecondaryIndex.Global index, SplittableRandom random) {

@@ -2,7 +2,7 @@ package dev.stator.simulator.workload;
 
 import dev.stator.api.shapes.GetItemResponse;
 import dev.stator.model.history.ItemKey;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -53,7 +53,7 @@ final class EventualClient {
                     if (end instanceof Connection.End.Served(GetItemResponse response)) {
                         response.item()
                                 .ifPresent(item -> workload.checkers().origin().seen(key, item));
-                        Sighting seen = Sighting.of(response.item());
+                        ObservedItem seen = ObservedItem.of(response.item());
                         workload.checkers().eventual().read(key, storeKey, seen, calledNanos);
                     }
                     start();

@@ -7,8 +7,8 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.queries.ScanRequest;
 import dev.stator.router.operations.tables.UpdateTimeToLiveRequest;
@@ -123,7 +123,7 @@ public final class ExpiringTable {
         long calledNanos = simulation.nowNanos();
         connection.send(
                 "update time to live",
-                new UpdateTimeToLiveRequest(NAME, enables, ItemForm.COUNT),
+                new UpdateTimeToLiveRequest(NAME, enables, WorkloadItems.COUNT),
                 end -> {
                     inDoubt |= end instanceof Connection.End.Unknown;
                     boolean served = end instanceof Connection.End.Served;

@@ -6,7 +6,7 @@ import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -53,7 +53,7 @@ public final class FinalReading {
                 ApiCalls.get(key, workload.consistencyAsked()),
                 end -> {
                     if (end instanceof Connection.End.Served(GetItemResponse response)) {
-                        Sighting seen = workload.sawConsistently(key, response, calledNanos);
+                        ObservedItem seen = workload.sawConsistently(key, response, calledNanos);
                         take(key, seen.image(), calledNanos);
                         start();
                     }

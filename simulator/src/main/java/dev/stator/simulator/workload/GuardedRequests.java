@@ -15,9 +15,9 @@ import dev.stator.api.shapes.StatementText;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.router.operations.ApiRequest;
@@ -203,7 +203,7 @@ final class GuardedRequests {
                         asked.put(
                                 table,
                                 new KeysAndAttributes(
-                                        each.stream().map(ItemForm::keyItem).toList(),
+                                        each.stream().map(WorkloadItems::keyItem).toList(),
                                         ReadProjection.NONE,
                                         false,
                                         ExpressionAttributes.NONE)));
@@ -320,7 +320,8 @@ final class GuardedRequests {
         List<Part> parts = new ArrayList<>();
         for (ItemKey key : keys) {
             ApiCalls.Write write = newWrite(key, false);
-            Item item = ItemForm.item(key, write.call().after(ItemImage.ABSENT), write.id(), 0);
+            Item item =
+                    WorkloadItems.item(key, write.call().after(ItemImage.ABSENT), write.id(), 0);
             String value =
                     item.attributes().keySet().stream()
                             .map(name -> "'" + name + "': ?")

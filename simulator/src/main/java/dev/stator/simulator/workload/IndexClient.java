@@ -14,9 +14,9 @@ import dev.stator.api.shapes.TableOptions;
 import dev.stator.api.shapes.ThroughputSettings;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.IndexStatus;
@@ -91,26 +91,29 @@ public final class IndexClient {
         return new CreateTableRequest.Builder(TABLE)
                 .attributeDefinitions(
                         List.of(
-                                new AttributeDefinition(ItemForm.PARTITION_KEY, ScalarType.S),
-                                new AttributeDefinition(ItemForm.SORT_KEY, ScalarType.S),
-                                new AttributeDefinition(ItemForm.VALUE, ScalarType.S),
-                                new AttributeDefinition(ItemForm.COUNT, ScalarType.N)))
+                                new AttributeDefinition(WorkloadItems.PARTITION_KEY, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.SORT_KEY, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.VALUE, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.COUNT, ScalarType.N)))
                 .keySchema(
                         List.of(
-                                new KeySchemaElement(ItemForm.PARTITION_KEY, KeyType.HASH),
-                                new KeySchemaElement(ItemForm.SORT_KEY, KeyType.RANGE)))
+                                new KeySchemaElement(WorkloadItems.PARTITION_KEY, KeyType.HASH),
+                                new KeySchemaElement(WorkloadItems.SORT_KEY, KeyType.RANGE)))
                 .localSecondaryIndexes(
                         List.of(
-                                local(LOCAL_BY_VALUE, ProjectionType.ALL, ItemForm.VALUE),
-                                local(LOCAL_BY_COUNT, ProjectionType.KEYS_ONLY, ItemForm.COUNT)))
+                                local(LOCAL_BY_VALUE, ProjectionType.ALL, WorkloadItems.VALUE),
+                                local(
+                                        LOCAL_BY_COUNT,
+                                        ProjectionType.KEYS_ONLY,
+                                        WorkloadItems.COUNT)))
                 .globalSecondaryIndexes(
                         List.of(
-                                index(BY_VALUE, ProjectionType.ALL, ItemForm.VALUE),
+                                index(BY_VALUE, ProjectionType.ALL, WorkloadItems.VALUE),
                                 index(
                                         BY_COUNT,
                                         ProjectionType.KEYS_ONLY,
-                                        ItemForm.COUNT,
-                                        ItemForm.VALUE)))
+                                        WorkloadItems.COUNT,
+                                        WorkloadItems.VALUE)))
                 .billingMode(BillingMode.PAY_PER_REQUEST)
                 .build();
     }
@@ -128,7 +131,7 @@ public final class IndexClient {
             String name, ProjectionType projection, String sortKey) {
         return new LocalSecondaryIndex(
                 name,
-                key(ItemForm.PARTITION_KEY, sortKey),
+                key(WorkloadItems.PARTITION_KEY, sortKey),
                 new IndexProjection(Optional.of(projection), Optional.empty()));
     }
 
@@ -274,13 +277,13 @@ public final class IndexClient {
                                 index(
                                         BY_SORT_KEY,
                                         ProjectionType.KEYS_ONLY,
-                                        ItemForm.SORT_KEY,
-                                        ItemForm.VALUE));
+                                        WorkloadItems.SORT_KEY,
+                                        WorkloadItems.VALUE));
         Optional<String> delete = there ? Optional.of(BY_SORT_KEY) : Optional.empty();
         List<AttributeDefinition> definitions =
                 List.of(
-                        new AttributeDefinition(ItemForm.SORT_KEY, ScalarType.S),
-                        new AttributeDefinition(ItemForm.VALUE, ScalarType.S));
+                        new AttributeDefinition(WorkloadItems.SORT_KEY, ScalarType.S),
+                        new AttributeDefinition(WorkloadItems.VALUE, ScalarType.S));
         return new UpdateTableRequest(
                 table,
                 there ? Optional.empty() : Optional.of(definitions),
@@ -439,10 +442,10 @@ public final class IndexClient {
         /** Whole items, read by a local index: as good as read from the table. */
         private void sawItems(List<Item> page, long calledNanos) {
             for (Item item : page) {
-                ItemKey key = ItemForm.key(TABLE, item);
+                ItemKey key = WorkloadItems.key(TABLE, item);
                 workload.checkers().origin().seen(key, item);
                 if (form.consistent()) {
-                    workload.sawConsistently(key, Sighting.of(Optional.of(item)), calledNanos);
+                    workload.sawConsistently(key, ObservedItem.of(Optional.of(item)), calledNanos);
                 }
             }
         }

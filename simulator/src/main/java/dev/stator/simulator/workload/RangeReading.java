@@ -5,11 +5,11 @@ import dev.stator.api.shapes.QueryResponse;
 import dev.stator.api.shapes.ScanResponse;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.simulator.check.AcknowledgedWriteChecker;
 import dev.stator.simulator.check.Checkers;
@@ -37,7 +37,7 @@ final class RangeReading {
     private final boolean forward;
     private final boolean consistent;
     private final int pageItems;
-    private final SequencedMap<ItemKey, Sighting> seen = new TreeMap<>();
+    private final SequencedMap<ItemKey, ObservedItem> seen = new TreeMap<>();
     private final long calledNanos;
     private boolean complete;
     private Runnable then = () -> {};
@@ -134,9 +134,9 @@ final class RangeReading {
             default -> throw new IllegalArgumentException("not to a range read: " + response);
         }
         for (Item item : items.orElse(List.of())) {
-            ItemKey key = ItemForm.key(table.name(), item);
+            ItemKey key = WorkloadItems.key(table.name(), item);
             workload.checkers().origin().seen(key, item);
-            Sighting before = seen.put(key, Sighting.of(item));
+            ObservedItem before = seen.put(key, ObservedItem.of(item));
             if (before != null) {
                 workload.checkers().unexpectedAnswer("a range read", key + " twice");
             }
@@ -166,7 +166,7 @@ final class RangeReading {
         long now = workload.cluster().simulation().nowNanos();
         List<ItemKey> contended = workload.keys().used(table, partition);
         for (ItemKey key : contended) {
-            Sighting sighting = seen.getOrDefault(key, Sighting.ABSENT);
+            ObservedItem sighting = seen.getOrDefault(key, ObservedItem.ABSENT);
             workload.sawConsistently(key, sighting, calledNanos);
             checkers.history()
                     .add(

@@ -14,8 +14,8 @@ import dev.stator.api.shapes.ScanResponse;
 import dev.stator.api.shapes.ThroughputSettings;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.router.operations.ApiRequest;
@@ -564,7 +564,7 @@ public final class RestoreClient {
         }
 
         private List<ItemKey> keys(Stream<Item> items) {
-            return items.map(item -> ItemForm.key(target, item)).sorted().toList();
+            return items.map(item -> WorkloadItems.key(target, item)).sorted().toList();
         }
 
         private void scan(Optional<String> index, Consumer<List<Item>> then) {

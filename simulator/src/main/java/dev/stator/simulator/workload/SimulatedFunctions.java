@@ -9,8 +9,8 @@ import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.Mapping;
@@ -195,7 +195,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
         public Encoder encoder(Mapping mapping) {
             return record -> {
                 StreamRecord.Images images = record.change().images();
-                ItemKey key = ItemForm.key(mapping.stream().tableName(), images.keys());
+                ItemKey key = WorkloadItems.key(mapping.stream().tableName(), images.keys());
                 return checker.find(
                                 workload.tableOf(key).storeKey(key),
                                 record.change().sequenceNumber(),

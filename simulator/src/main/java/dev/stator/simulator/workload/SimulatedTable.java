@@ -1,7 +1,7 @@
 package dev.stator.simulator.workload;
 
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.format.StoreKey;
@@ -22,6 +22,6 @@ public record SimulatedTable(TableDescriptor descriptor) {
     }
 
     PlacementKey placementKey(ItemKey key) {
-        return descriptor.key().placementKey(ItemForm.keyItem(key));
+        return descriptor.key().placementKey(WorkloadItems.keyItem(key));
     }
 }

@@ -10,8 +10,8 @@ import dev.stator.api.shapes.StreamRecord;
 import dev.stator.api.shapes.UpdateTableResponse;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.streams.DescribeStreamRequest;
 import dev.stator.router.operations.streams.GetRecordsRequest;
@@ -313,7 +313,7 @@ public final class StreamReading {
             workload.checkers()
                     .streams()
                     .told(
-                            shard.table.storeKey(ItemForm.key(shard.table.name(), keys)),
+                            shard.table.storeKey(WorkloadItems.key(shard.table.name(), keys)),
                             images.oldImage(),
                             images.newImage());
             Optional<Item> removed = images.oldImage().filter(_ -> images.newImage().isEmpty());

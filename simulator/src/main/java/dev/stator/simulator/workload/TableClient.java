@@ -7,9 +7,9 @@ import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.TableStatus;
 import dev.stator.router.operations.tables.DeleteTableRequest;
 import dev.stator.router.operations.tables.DescribeTableRequest;
@@ -230,7 +230,7 @@ final class TableClient {
     private void check(ScanResponse page) {
         Set<Long> seen = new HashSet<>();
         for (Item item : page.items().orElse(List.of())) {
-            long token = ItemForm.image(item).token().orElse(0);
+            long token = WorkloadItems.image(item).token().orElse(0);
             seen.add(token);
             workload.checkers().origin().seen(new ItemKey(TABLE, "p" + token, "s"), item);
         }

@@ -9,7 +9,7 @@ import dev.stator.api.shapes.LocalSecondaryIndex;
 import dev.stator.api.shapes.StreamSpecification;
 import dev.stator.api.shapes.TableOptions;
 import dev.stator.api.shapes.ThroughputSettings;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.ProjectionType;
@@ -72,17 +72,17 @@ public final class TableCreation {
                 new IndexProjection(Optional.of(ProjectionType.ALL), Optional.empty());
         List<KeySchemaElement> byTime =
                 List.of(
-                        new KeySchemaElement(ItemForm.PARTITION_KEY, KeyType.HASH),
-                        new KeySchemaElement(ItemForm.COUNT, KeyType.RANGE));
+                        new KeySchemaElement(WorkloadItems.PARTITION_KEY, KeyType.HASH),
+                        new KeySchemaElement(WorkloadItems.COUNT, KeyType.RANGE));
         List<KeySchemaElement> byValue =
-                List.of(new KeySchemaElement(ItemForm.VALUE, KeyType.HASH));
+                List.of(new KeySchemaElement(WorkloadItems.VALUE, KeyType.HASH));
         return builder(name, true, streamed)
                 .attributeDefinitions(
                         List.of(
-                                new AttributeDefinition(ItemForm.PARTITION_KEY, ScalarType.S),
-                                new AttributeDefinition(ItemForm.SORT_KEY, ScalarType.S),
-                                new AttributeDefinition(ItemForm.VALUE, ScalarType.S),
-                                new AttributeDefinition(ItemForm.COUNT, ScalarType.N)))
+                                new AttributeDefinition(WorkloadItems.PARTITION_KEY, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.SORT_KEY, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.VALUE, ScalarType.S),
+                                new AttributeDefinition(WorkloadItems.COUNT, ScalarType.N)))
                 .localSecondaryIndexes(
                         List.of(new LocalSecondaryIndex(ExpiringTable.LOCAL_INDEX, byTime, all)))
                 .globalSecondaryIndexes(
@@ -128,11 +128,11 @@ public final class TableCreation {
     static CreateTableRequest.Builder builder(String name, boolean sorted, boolean streamed) {
         List<AttributeDefinition> definitions = new ArrayList<>();
         List<KeySchemaElement> schema = new ArrayList<>();
-        definitions.add(new AttributeDefinition(ItemForm.PARTITION_KEY, ScalarType.S));
-        schema.add(new KeySchemaElement(ItemForm.PARTITION_KEY, KeyType.HASH));
+        definitions.add(new AttributeDefinition(WorkloadItems.PARTITION_KEY, ScalarType.S));
+        schema.add(new KeySchemaElement(WorkloadItems.PARTITION_KEY, KeyType.HASH));
         if (sorted) {
-            definitions.add(new AttributeDefinition(ItemForm.SORT_KEY, ScalarType.S));
-            schema.add(new KeySchemaElement(ItemForm.SORT_KEY, KeyType.RANGE));
+            definitions.add(new AttributeDefinition(WorkloadItems.SORT_KEY, ScalarType.S));
+            schema.add(new KeySchemaElement(WorkloadItems.SORT_KEY, KeyType.RANGE));
         }
         CreateTableRequest.Builder builder =
                 new CreateTableRequest.Builder(name)

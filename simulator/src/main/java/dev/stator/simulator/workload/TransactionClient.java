@@ -10,9 +10,9 @@ import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
 import dev.stator.model.history.Transaction;
-import dev.stator.model.history.Transaction.Ending;
+import dev.stator.model.history.Transaction.Completion;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -112,10 +112,10 @@ final class TransactionClient {
                     if (mayBeDone) {
                         happened(RareEvent.TRANSACTION_REPEATED);
                     }
-                    end(Ending.DONE, List.of());
+                    end(Completion.DONE, List.of());
                 }
                 case Connection.End.Canceled(List<CancellationReason> reasons) ->
-                        end(mayBeDone ? Ending.UNKNOWN : Ending.NOT_DONE, reasons);
+                        end(mayBeDone ? Completion.UNKNOWN : Completion.NOT_DONE, reasons);
                 case Connection.End.NothingDone(),
                         Connection.End.ConditionFailed(),
                         Connection.End.Refused _ ->
@@ -129,18 +129,18 @@ final class TransactionClient {
 
         private void notNow() {
             if (!mayBeDone) {
-                end(Ending.NOT_DONE, List.of());
+                end(Completion.NOT_DONE, List.of());
             } else if (token.isPresent() && attempts < ATTEMPTS_MAX && workload.tokensHold()) {
                 workload.cluster().simulation().after(random.nextLong(RETRY_NANOS_MAX), this::send);
             } else {
-                end(Ending.UNKNOWN, List.of());
+                end(Completion.UNKNOWN, List.of());
             }
         }
 
         /**
          * @param reasons those of a cancellation, else none
          */
-        private void end(Ending ending, List<CancellationReason> reasons) {
+        private void end(Completion ending, List<CancellationReason> reasons) {
             SequencedMap<ItemKey, Long> made = new LinkedHashMap<>();
             for (int i = 0; i < writes.size(); i++) {
                 ApiCalls.Write write = writes.get(i);
@@ -150,12 +150,12 @@ final class TransactionClient {
                 if (outcome != null) {
                     record(write.key(), write.id(), write.call(), outcome, calledNanos);
                 }
-                if (ending == Ending.DONE) {
+                if (ending == Completion.DONE) {
                     workload.written(write);
                     sawOwn(write);
                 }
             }
-            if (ending == Ending.UNKNOWN) {
+            if (ending == Completion.UNKNOWN) {
                 accounts.outcomeUnknown();
             }
             transaction(kind, reads, made, ending);
@@ -163,7 +163,7 @@ final class TransactionClient {
         }
 
         private static @Nullable ItemOutcome outcome(
-                Ending ending, @Nullable CancellationReason reason) {
+                Completion ending, @Nullable CancellationReason reason) {
             return switch (ending) {
                 case DONE -> new ItemOutcome.Written(Optional.empty(), Optional.empty());
                 case UNKNOWN -> new ItemOutcome.Unknown();
@@ -185,7 +185,7 @@ final class TransactionClient {
             String kind,
             SequencedMap<ItemKey, Long> reads,
             SequencedMap<ItemKey, Long> writes,
-            Ending ending) {
+            Completion ending) {
         workload.checkers().serializability().ended(new Transaction(kind, reads, writes, ending));
     }
 
@@ -254,18 +254,18 @@ final class TransactionClient {
         for (int i = 0; i < keys.size(); i++) {
             ItemKey key = keys.get(i);
             items.get(i).ifPresent(item -> workload.checkers().origin().seen(key, item));
-            Sighting sighting = Sighting.of(items.get(i));
+            ObservedItem sighting = ObservedItem.of(items.get(i));
             saw(key, sighting, calledNanos);
             reads.put(key, sighting.writeId());
             sum += sighting.image().count().orElse(0);
         }
         if (workload.checkers().guarantees().readsAreCurrent(calledNanos)) {
             workload.checkers().serializability().sum(keys, sum);
-            transaction("read all", reads, new LinkedHashMap<>(), Ending.DONE);
+            transaction("read all", reads, new LinkedHashMap<>(), Completion.DONE);
         }
     }
 
-    private void saw(ItemKey key, Sighting sighting, long calledNanos) {
+    private void saw(ItemKey key, ObservedItem sighting, long calledNanos) {
         workload.sawConsistently(key, sighting, calledNanos);
         sighting.image().token().ifPresent(token -> accounts.saw(key, token, sighting.writeId()));
         record(
@@ -288,25 +288,25 @@ final class TransactionClient {
                 end -> {
                     switch (end) {
                         case Connection.End.Served _ -> {
-                            ended(write, Ending.DONE, calledNanos);
+                            ended(write, Completion.DONE, calledNanos);
                             workload.written(write);
                             sawOwn(write);
                         }
                         case Connection.End.Unknown() -> {
                             accounts.outcomeUnknown();
-                            ended(write, Ending.UNKNOWN, calledNanos);
+                            ended(write, Completion.UNKNOWN, calledNanos);
                         }
                         case Connection.End.NothingDone(),
                                 Connection.End.ConditionFailed(),
                                 Connection.End.Canceled _,
                                 Connection.End.Refused _ ->
-                                ended(write, Ending.NOT_DONE, calledNanos);
+                                ended(write, Completion.NOT_DONE, calledNanos);
                     }
                     start();
                 });
     }
 
-    private void ended(ApiCalls.Write write, Ending ending, long calledNanos) {
+    private void ended(ApiCalls.Write write, Completion ending, long calledNanos) {
         ItemOutcome outcome = Writing.outcome(ending, null);
         if (outcome != null) {
             record(write.key(), write.id(), write.call(), outcome, calledNanos);
@@ -326,12 +326,12 @@ final class TransactionClient {
                     if (end instanceof Connection.End.Served(GetItemResponse response)) {
                         response.item()
                                 .ifPresent(item -> workload.checkers().origin().seen(key, item));
-                        Sighting sighting = Sighting.of(response.item());
+                        ObservedItem sighting = ObservedItem.of(response.item());
                         saw(key, sighting, calledNanos);
                         if (workload.checkers().guarantees().readsAreCurrent(calledNanos)) {
                             SequencedMap<ItemKey, Long> reads = new LinkedHashMap<>();
                             reads.put(key, sighting.writeId());
-                            transaction("read one", reads, new LinkedHashMap<>(), Ending.DONE);
+                            transaction("read one", reads, new LinkedHashMap<>(), Completion.DONE);
                         }
                     }
                     start();

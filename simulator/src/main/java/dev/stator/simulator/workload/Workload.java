@@ -4,7 +4,7 @@ import dev.stator.api.shapes.GetItemResponse;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.router.operations.ApiRequest;
@@ -446,14 +446,14 @@ public final class Workload {
     }
 
     /** A consistent read has ended. */
-    Sighting sawConsistently(ItemKey key, GetItemResponse response, long calledNanos) {
+    ObservedItem sawConsistently(ItemKey key, GetItemResponse response, long calledNanos) {
         response.item().ifPresent(item -> checkers.origin().seen(key, item));
-        Sighting sighting = Sighting.of(response.item());
+        ObservedItem sighting = ObservedItem.of(response.item());
         sawConsistently(key, sighting, calledNanos);
         return sighting;
     }
 
-    void sawConsistently(ItemKey key, Sighting sighting, long calledNanos) {
+    void sawConsistently(ItemKey key, ObservedItem sighting, long calledNanos) {
         checkers.leaseReads()
                 .read(
                         key,

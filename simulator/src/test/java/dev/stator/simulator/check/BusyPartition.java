@@ -12,9 +12,9 @@ import dev.stator.api.shapes.WriteReturns;
 import dev.stator.controlplane.autoadmin.context.StreamPeriods;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Limits;
@@ -215,7 +215,7 @@ final class BusyPartition implements ClusterObserver {
     private void write(int item) {
         ItemKey key = new ItemKey(TABLE, "all", "item%03d".formatted(item));
         ItemImage image = ItemImage.of(OptionalLong.of(++writes), OptionalLong.empty());
-        put(cluster, key, ItemForm.item(key, image, writes, ITEM_BYTES));
+        put(cluster, key, WorkloadItems.item(key, image, writes, ITEM_BYTES));
     }
 
     /** By the first node that takes it; nobody waits for the answer. */

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.controlplane.autoadmin.context.StreamPeriods;
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.SecondaryIndex;
@@ -79,7 +79,7 @@ class LaggingIndexTest {
             simulation.runUntil(workload::tablesReady, 20 * SECOND);
             random = simulation.split();
             writeFor(SECOND / 2);
-            sieve = cluster.network().sieve(new MessageKind(IndexMessage.TakeChanges.class), 0);
+            sieve = cluster.network().sieve(new MessageKind(IndexMessage.ApplyChanges.class), 0);
             for (NodeId from : cluster.nodeIds()) {
                 cluster.nodeIds().stream()
                         .filter(to -> !to.equals(from))
@@ -107,7 +107,9 @@ class LaggingIndexTest {
                 ItemKey key = new ItemKey(TABLE, "item" + random.nextInt(ITEMS), "all");
                 OptionalLong value = OptionalLong.of(++writes);
                 BusyPartition.put(
-                        cluster, key, ItemForm.item(key, ItemImage.of(value, value), writes, 0));
+                        cluster,
+                        key,
+                        WorkloadItems.item(key, ItemImage.of(value, value), writes, 0));
                 simulation.runFor(PAUSE_NANOS);
             }
         }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
-import dev.stator.model.history.Sighting;
+import dev.stator.model.history.ObservedItem;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.StoreWrite;
 import dev.stator.simulator.engine.Simulation;
@@ -52,7 +52,8 @@ class LogCheckersTest {
     /** The entry of a write; at the present time. */
     private void commit(long writeId, ItemImage image) {
         byte[] value =
-                StoredItem.of(ItemForm.item(KEY, image, writeId, 0), timestampMicros++, 10).bytes();
+                StoredItem.of(WorkloadItems.item(KEY, image, writeId, 0), timestampMicros++, 10)
+                        .bytes();
         StoreWrite write = new StoreWrite.Put(PLACE, value);
         versions.committed(write);
         prefix.committed(write);
@@ -65,13 +66,13 @@ class LogCheckersTest {
 
     /** A version in the log, whoever asked for it. */
     private void version(long writeId) {
-        Item item = ItemForm.item(KEY, image(writeId, 0), writeId, 0);
+        Item item = WorkloadItems.item(KEY, image(writeId, 0), writeId, 0);
         byte[] value = StoredItem.of(item, timestampMicros++, 10).bytes();
         versions.committed(new StoreWrite.Put(PLACE, value));
     }
 
-    private static Sighting sighting(long writeId) {
-        return new Sighting(image(writeId, 0), writeId);
+    private static ObservedItem sighting(long writeId) {
+        return new ObservedItem(image(writeId, 0), writeId);
     }
 
     private void passes() {
@@ -170,7 +171,7 @@ class LogCheckersTest {
     void whatOneReadHasSeenALaterOneMustSee() {
         version(1);
         versions.committed(new StoreWrite.Delete(PLACE));
-        leaseReads.read(KEY, PLACE, Sighting.ABSENT, new LeaseReadChecker.Times(1, 2));
+        leaseReads.read(KEY, PLACE, ObservedItem.ABSENT, new LeaseReadChecker.Times(1, 2));
         leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.Times(3, 4));
         fails("version 2 was known already");
     }
@@ -214,14 +215,14 @@ class LogCheckersTest {
     @Test
     void aValueThatWasSentForThisItemPasses() {
         origin.calling(1, KEY, put(7, Guard.NONE));
-        origin.seen(KEY, ItemForm.item(KEY, image(7, 0), 1, 100));
+        origin.seen(KEY, WorkloadItems.item(KEY, image(7, 0), 1, 100));
         passes();
     }
 
     @Test
     void aValueThatWasSentForAnotherItemIsFound() {
         origin.calling(1, OTHER, put(7, Guard.NONE));
-        Item item = ItemForm.item(KEY, image(7, 0), 1, 0);
+        Item item = WorkloadItems.item(KEY, image(7, 0), 1, 0);
         origin.seen(KEY, item);
         fails("which nobody wrote");
     }
@@ -229,7 +230,7 @@ class LogCheckersTest {
     @Test
     void aValueThatNobodySentIsFound() {
         origin.calling(1, KEY, put(7, Guard.NONE));
-        origin.seen(KEY, ItemForm.item(KEY, image(8, 0), 1, 0));
+        origin.seen(KEY, WorkloadItems.item(KEY, image(8, 0), 1, 0));
         fails("which nobody wrote");
     }
 }

@@ -2,9 +2,9 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.RangeDelete;
 import dev.stator.protocol.store.StoreBatch;
@@ -135,7 +135,7 @@ class OtherCheckersTest {
 
     private static StoreBatch entry(long lsn, long token) {
         byte[] item =
-                StoredItem.of(ItemForm.item(KEY, value(token), token, 0), 1_000 + token, 10)
+                StoredItem.of(WorkloadItems.item(KEY, value(token), token, 0), 1_000 + token, 10)
                         .bytes();
         return new StoreBatch(
                 5, lsn, STATE, List.of(new StoreWrite.Put(STORE_KEY, item)), List.of());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.Transaction;
-import dev.stator.model.history.Transaction.Ending;
+import dev.stator.model.history.Transaction.Completion;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ class SerializabilityCheckerTest {
             String name,
             SequencedMap<ItemKey, Long> reads,
             SequencedMap<ItemKey, Long> writes,
-            Ending ending) {
+            Completion ending) {
         checker.ended(new Transaction(name, reads, writes, ending));
     }
 
@@ -64,97 +64,97 @@ class SerializabilityCheckerTest {
 
     @Test
     void aReadOfBothBeforeBetweenAndAfterTwoTransfersIsFine() {
-        ended("first", none(), both(1, 2), Ending.DONE);
-        ended("second", none(), both(3, 4), Ending.DONE);
-        ended("before", both(0, 0), none(), Ending.DONE);
-        ended("between", both(1, 2), none(), Ending.DONE);
-        ended("after", both(3, 4), none(), Ending.DONE);
+        ended("first", none(), both(1, 2), Completion.DONE);
+        ended("second", none(), both(3, 4), Completion.DONE);
+        ended("before", both(0, 0), none(), Completion.DONE);
+        ended("between", both(1, 2), none(), Completion.DONE);
+        ended("after", both(3, 4), none(), Completion.DONE);
         versions(List.of(1L, 3L), List.of(2L, 4L));
         passes();
     }
 
     @Test
     void aReadThatSeesHalfOfATransferIsFound() {
-        ended("transfer", none(), both(1, 2), Ending.DONE);
-        ended("torn", both(1, 0), none(), Ending.DONE);
+        ended("transfer", none(), both(1, 2), Completion.DONE);
+        ended("torn", both(1, 0), none(), Completion.DONE);
         versions(List.of(1L), List.of(2L));
         fails("no order explains");
     }
 
     @Test
     void twoTransfersThatOvertookEachOtherAreFound() {
-        ended("first", none(), both(1, 2), Ending.DONE);
-        ended("second", none(), both(3, 4), Ending.DONE);
+        ended("first", none(), both(1, 2), Completion.DONE);
+        ended("second", none(), both(3, 4), Completion.DONE);
         versions(List.of(1L, 3L), List.of(4L, 2L));
         fails("no order explains");
     }
 
     @Test
     void writeSkewIsFound() {
-        ended("left", both(0, 0), one(X, 1), Ending.DONE);
-        ended("right", both(0, 0), one(Y, 2), Ending.DONE);
+        ended("left", both(0, 0), one(X, 1), Completion.DONE);
+        ended("right", both(0, 0), one(Y, 2), Completion.DONE);
         versions(List.of(1L), List.of(2L));
         fails("no order explains");
     }
 
     @Test
     void aConditionThatNoLongerHeldIsFound() {
-        ended("swap", one(X, 0), one(X, 2), Ending.DONE);
-        ended("single", none(), one(X, 1), Ending.DONE);
+        ended("swap", one(X, 0), one(X, 2), Completion.DONE);
+        ended("single", none(), one(X, 1), Completion.DONE);
         versions(List.of(1L, 2L), List.of());
         fails("no order explains");
     }
 
     @Test
     void singleRequestsOfDifferentItemsOrderNothingByThemselves() {
-        ended("x", none(), one(X, 1), Ending.DONE);
-        ended("y", none(), one(Y, 2), Ending.DONE);
-        ended("read x", one(X, 1), none(), Ending.DONE);
-        ended("read y", one(Y, 0), none(), Ending.DONE);
+        ended("x", none(), one(X, 1), Completion.DONE);
+        ended("y", none(), one(Y, 2), Completion.DONE);
+        ended("read x", one(X, 1), none(), Completion.DONE);
+        ended("read y", one(Y, 0), none(), Completion.DONE);
         versions(List.of(1L), List.of(2L));
         passes();
     }
 
     @Test
     void halfATransactionIsFoundWhateverTheClientKnows() {
-        ended("transfer", none(), both(1, 2), Ending.UNKNOWN);
+        ended("transfer", none(), both(1, 2), Completion.UNKNOWN);
         versions(List.of(1L), List.of());
         fails("of 2 versions");
     }
 
     @Test
     void anUnknownOneMayBeThereOrNot() {
-        ended("there", none(), both(1, 2), Ending.UNKNOWN);
-        ended("not there", both(7, 7), both(3, 4), Ending.UNKNOWN);
+        ended("there", none(), both(1, 2), Completion.UNKNOWN);
+        ended("not there", both(7, 7), both(3, 4), Completion.UNKNOWN);
         versions(List.of(1L), List.of(2L));
         passes();
     }
 
     @Test
     void anAcknowledgedOneThatIsNotThereIsFound() {
-        ended("transfer", none(), both(1, 2), Ending.DONE);
+        ended("transfer", none(), both(1, 2), Completion.DONE);
         versions(List.of(), List.of());
         fails("0 were made");
     }
 
     @Test
     void aCancelledOneThatIsThereIsFound() {
-        ended("transfer", none(), both(1, 2), Ending.NOT_DONE);
+        ended("transfer", none(), both(1, 2), Completion.NOT_DONE);
         versions(List.of(1L), List.of(2L));
         fails("2 were made");
     }
 
     @Test
     void oneThatWasDoneTwiceIsFound() {
-        ended("transfer", none(), both(1, 2), Ending.DONE);
-        ended("other", none(), one(X, 3), Ending.DONE);
+        ended("transfer", none(), both(1, 2), Completion.DONE);
+        ended("other", none(), one(X, 3), Completion.DONE);
         versions(List.of(1L, 3L, 1L), List.of(2L));
         fails("made twice");
     }
 
     @Test
     void aVersionOfNobodyIsFound() {
-        ended("read", both(9, 0), none(), Ending.DONE);
+        ended("read", both(9, 0), none(), Completion.DONE);
         versions(List.of(), List.of());
         fails("nobody made");
     }

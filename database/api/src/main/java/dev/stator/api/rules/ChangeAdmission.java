@@ -53,7 +53,7 @@ public final class ChangeAdmission {
             case TableChange.EncryptionKey key -> checkEncryption(key);
             case TableChange.Capacity capacity -> checkCapacity(capacity);
             case TableChange.IndexLimits limits -> checkIndexes(limits.indexes().keySet());
-            case TableChange.Warmth _ -> checkQuiet(Optional.empty());
+            case TableChange.WarmCapacity _ -> checkQuiet(Optional.empty());
             case TableChange.StorageClass _ -> {
                 checkQuiet(Optional.empty());
                 checkNoIndexUpdates();

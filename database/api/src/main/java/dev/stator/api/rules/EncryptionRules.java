@@ -94,7 +94,7 @@ public final class EncryptionRules {
     }
 
     static TableDescriptor settled(TableDescriptor table) {
-        return with(table, table.settings().storage().encryption().settled());
+        return with(table, table.settings().storage().encryption().withChangeApplied());
     }
 
     private static TableDescriptor with(TableDescriptor table, Encryption encryption) {

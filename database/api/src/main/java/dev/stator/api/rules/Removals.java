@@ -4,7 +4,7 @@ import static dev.stator.api.rules.SharedTables.globalOf;
 
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.GlobalTable;
-import dev.stator.model.table.GlobalTable.Former;
+import dev.stator.model.table.GlobalTable.FormerReplicas;
 import dev.stator.model.table.GlobalTable.Removal;
 import dev.stator.model.table.GlobalTable.Replica;
 import dev.stator.model.table.TableDescriptor;
@@ -31,7 +31,7 @@ final class Removals {
                                 .withRoundBeganMillis(lost.roundBeganMillis())
                                 .withArrivedUpToMillis(lost.arrivedUpToMillis()));
         return ReplicaChanges.removed(
-                global.peers().size() == 1 ? undeleted(noted) : noted, peer.id());
+                global.remotes().size() == 1 ? undeleted(noted) : noted, peer.id());
     }
 
     private static TableDescriptor undeleted(TableDescriptor table) {
@@ -54,10 +54,11 @@ final class Removals {
         boolean ends =
                 global != null
                         && global.replicaWith(removal.replicaId())
-                                .filter(it -> it.equals(global.own()) || global.peers().size() == 1)
+                                .filter(it ->
+                                        it.equals(global.own()) || global.remotes().size() == 1)
                                 .isPresent();
         TableDescriptor noted = ends ? undeleted(table) : table;
-        for (Replica peer : global == null ? List.<Replica>of() : global.peers()) {
+        for (Replica peer : global == null ? List.<Replica>of() : global.remotes()) {
             if (removal.replicaId().equals(peer.id())
                     || removal.replicaId().equals(ReplicaChanges.idOf(table))) {
                 noted = noted(noted, removalOf(peer, globalOf(table), nowMillis));
@@ -67,7 +68,7 @@ final class Removals {
         if (rest.settings().global() != null) {
             return rest;
         }
-        Former former = rest.settings().former();
+        FormerReplicas former = rest.settings().former();
         return with(
                 rest,
                 former.withEndedBy(removal.region())
@@ -96,7 +97,7 @@ final class Removals {
     /** A region that has a new replica has deleted the removed one, so nothing is left to fetch. */
     static TableDescriptor released(TableDescriptor table, String id) {
         GlobalTable global = table.settings().global();
-        Former former = table.settings().former();
+        FormerReplicas former = table.settings().former();
         return former.removals().stream()
                 .filter(removal -> removal.id().equals(id))
                 .findFirst()
@@ -110,7 +111,7 @@ final class Removals {
 
     /** An opened table is UPDATING until all routers serve it. */
     static TableDescriptor accepted(TableDescriptor table, boolean opens, long nowMillis) {
-        Former former = table.settings().former().withEndedBy("");
+        FormerReplicas former = table.settings().former().withEndedBy("");
         if (!former.isIncomplete() || table.status() == TableStatus.DELETING) {
             return with(table, former);
         }
@@ -142,7 +143,7 @@ final class Removals {
         return with(table, table.settings().former().with(removal));
     }
 
-    private static TableDescriptor with(TableDescriptor table, Former former) {
+    private static TableDescriptor with(TableDescriptor table, FormerReplicas former) {
         return table.withSettings(table.settings().withFormer(former));
     }
 }

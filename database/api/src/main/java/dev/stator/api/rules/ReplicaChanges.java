@@ -73,7 +73,7 @@ public final class ReplicaChanges {
             case ReplicaChange.Decide decide -> ReplicaDecisions.decided(table, decide, nowMillis);
             case ReplicaChange.Delete _ -> leaving(table, Status.DELETING);
             case ReplicaChange.Disassociate _ -> leaving(table, Status.DISASSOCIATING);
-            case ReplicaChange.Mark(String id, Status status) ->
+            case ReplicaChange.SetStatus(String id, Status status) ->
                     marked(table, id, status, nowMillis);
             case ReplicaChange.Remove(String id) -> removed(table, id);
             case ReplicaChange.Learn(var peer) ->
@@ -86,13 +86,16 @@ public final class ReplicaChanges {
                             table,
                             SharedTables.atLevel(SharedTables.checked(peer), level),
                             nowMillis);
-            case ReplicaChange.Round(long round) ->
+            case ReplicaChange.RaiseRound(long round) ->
                     with(
                             table,
                             globalOf(table).withRound(Math.max(round, globalOf(table).round())));
-            case ReplicaChange.Intend intend -> intending(table, intend);
+            case ReplicaChange.StoreIntent intend -> intending(table, intend);
             case ReplicaChange.DeleteFor delete -> deletedFor(table, delete);
-            case ReplicaChange.Note(String id, long reached, GlobalTable.Fault fault) ->
+            case ReplicaChange.RecordObservation(
+                            String id,
+                            long reached,
+                            GlobalTable.Fault fault) ->
                     with(
                             table,
                             globalOf(table)
@@ -122,7 +125,8 @@ public final class ReplicaChanges {
         return table.withSettings(table.settings().withGlobal(global));
     }
 
-    private static TableDescriptor intending(TableDescriptor table, ReplicaChange.Intend intend) {
+    private static TableDescriptor intending(
+            TableDescriptor table, ReplicaChange.StoreIntent intend) {
         GlobalTable global = globalOf(table);
         boolean isLeaving = global.own().status().isLeaving();
         if (isLeaving != intend.digest().equals(GlobalTable.Intent.LEAVING)) {
@@ -207,7 +211,7 @@ public final class ReplicaChanges {
                                     : table.status());
         }
         TableDescriptor rest = without(table, id);
-        return globalOf(rest).peers().isEmpty() ? removed(rest, idOf(rest)) : rest;
+        return globalOf(rest).remotes().isEmpty() ? removed(rest, idOf(rest)) : rest;
     }
 
     private static TableSettings remembering(TableDescriptor table, String id) {
@@ -235,14 +239,14 @@ public final class ReplicaChanges {
             return table;
         }
         TableDescriptor learned = table;
-        for (Replica known : globalOf(table).peers()) {
+        for (Replica known : globalOf(table).remotes()) {
             if (!known.id().equals(idOf(peer))
                     && peer.settings().former().ids().contains(known.id())) {
                 learned = without(Removals.learned(learned, known, peer, nowMillis), known.id());
             }
         }
         if (globalOf(peer).generation() >= globalOf(table).generation()) {
-            for (Replica told : globalOf(peer).peers()) {
+            for (Replica told : globalOf(peer).remotes()) {
                 learned = added(learned, told);
             }
         }

@@ -178,7 +178,7 @@ public final class ReplicaDecisions {
     /** Refuses as for a change of the stream, and while a replica is added or leaves. */
     public static void checkQuiet(TableDescriptor table) {
         ChangeAdmission.check(
-                table.withStatus(table.shownStatus()),
+                table.withStatus(table.effectiveStatus()),
                 new TableChange.StreamSetting(Optional.empty()));
     }
 

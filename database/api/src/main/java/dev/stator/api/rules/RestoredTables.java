@@ -106,7 +106,7 @@ public final class RestoredTables {
                 schemaOf(source, source.schema().localIndexes(), indexes),
                 old.withStorage(old.storage().withEncryption(encryptionOf(source)))
                         .withGlobal(null)
-                        .withFormer(GlobalTable.Former.NONE)
+                        .withFormer(GlobalTable.FormerReplicas.NONE)
                         .withStream(
                                 stream == null || !stream.enabled()
                                         ? null
@@ -120,7 +120,7 @@ public final class RestoredTables {
     }
 
     private static Encryption encryptionOf(TableDescriptor source) {
-        return source.settings().storage().encryption().settled();
+        return source.settings().storage().encryption().withChangeApplied();
     }
 
     private TableDescriptor table(String name, Encryption encryption, long nowMillis) {

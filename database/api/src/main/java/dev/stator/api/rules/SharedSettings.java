@@ -62,7 +62,7 @@ public final class SharedSettings {
     }
 
     static boolean hasKmsKey(TableDescriptor table) {
-        return table.settings().storage().encryption().settled().keyArn() != null;
+        return table.settings().storage().encryption().withChangeApplied().keyArn() != null;
     }
 
     /** Returns the table with all the source's settings, but with the indexes that it has. */

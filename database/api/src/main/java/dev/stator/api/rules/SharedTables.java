@@ -111,7 +111,7 @@ public final class SharedTables {
             return table;
         }
         GlobalTable global = table.settings().global();
-        GlobalTable.Former former = table.settings().former();
+        GlobalTable.FormerReplicas former = table.settings().former();
         return table.withSettings(
                 table.settings()
                         .withGlobal(
@@ -119,7 +119,7 @@ public final class SharedTables {
                                         ? null
                                         : global.withCapacityMillis(0).withIntent(null))
                         .withFormer(
-                                new GlobalTable.Former(
+                                new GlobalTable.FormerReplicas(
                                         former.ids(), former.round(), former.seededMillis())));
     }
 
@@ -136,7 +136,7 @@ public final class SharedTables {
         TableSettings own =
                 settings.withGlobal(globalOf(source).withRegion(region).withIntent(null))
                         .withFormer(
-                                new GlobalTable.Former(
+                                new GlobalTable.FormerReplicas(
                                         settings.former().ids(), settings.former().round(), 0))
                         .withBilling(
                                 new TableSettings.Billing(
@@ -246,13 +246,13 @@ public final class SharedTables {
 
     private static void checkReplicas(TableDescriptor table) {
         GlobalTable global = globalOf(table);
-        GlobalTable.Former former = table.settings().former();
+        GlobalTable.FormerReplicas former = table.settings().former();
         require(
                 global.replicas().size() <= GlobalTable.REPLICAS_MAX
                         && areNames(global.replicas(), GlobalTable.Replica::region)
                         && areNames(global.replicas(), GlobalTable.Replica::id)
-                        && former.ids().size() <= GlobalTable.Former.IDS_MAX
-                        && former.removals().size() <= GlobalTable.Former.IDS_MAX
+                        && former.ids().size() <= GlobalTable.FormerReplicas.IDS_MAX
+                        && former.removals().size() <= GlobalTable.FormerReplicas.IDS_MAX
                         && former.ids().stream().allMatch(SharedTables::isName),
                 "its replicas");
         require(

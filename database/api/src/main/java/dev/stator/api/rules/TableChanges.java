@@ -66,7 +66,7 @@ public final class TableChanges {
     }
 
     private TableDescriptor apply(TableChange change) {
-        ChangeAdmission.check(table.withStatus(table.shownStatus()), change);
+        ChangeAdmission.check(table.withStatus(table.effectiveStatus()), change);
         return applied(change);
     }
 
@@ -74,7 +74,7 @@ public final class TableChanges {
         TableSettings settings = table.settings();
         return switch (change) {
             case TableChange.Capacity capacity -> changed(capacity);
-            case TableChange.Warmth warmth -> warmed(warmth);
+            case TableChange.WarmCapacity warmth -> warmed(warmth);
             case TableChange.IndexLimits limits -> limited(limits);
             case TableChange.DeletionProtection(boolean enabled) ->
                     table.withSettings(settings.withDeletionProtection(enabled));
@@ -203,7 +203,7 @@ public final class TableChanges {
         return tags;
     }
 
-    private TableDescriptor warmed(TableChange.Warmth change) {
+    private TableDescriptor warmed(TableChange.WarmCapacity change) {
         change.indexes().keySet().forEach(this::checkGlobal);
         TableSettings.Billing billing = table.settings().billing();
         Throughput warmer = warmed(billing.throughput(), change.table(), "for table");
@@ -396,7 +396,7 @@ public final class TableChanges {
     }
 
     private Throughput reprovisioned(Throughput current, ProvisionedThroughput wanted) {
-        if (current.isDecrease(wanted) && current.changes().decreasesAtHand(nowMillis) == 0) {
+        if (current.isDecrease(wanted) && current.changes().availableDecreases(nowMillis) == 0) {
             throw new ApiException(
                     new ApiError.LimitExceeded(
                             "Subscriber limit exceeded: Provisioned throughput decreases are"

@@ -69,7 +69,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     }
 
     public TableDescription describe(TableDescriptor stored, TableContents contents) {
-        TableDescriptor table = stored.withStatus(stored.shownStatus());
+        TableDescriptor table = stored.withStatus(stored.effectiveStatus());
         if (table.status() == TableStatus.CREATING) {
             return describeNew(table, warmed(table.settings().billing().throughput()), Map.of());
         }
@@ -85,7 +85,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
      * @param table as it was
      */
     public TableDescription describeWarming(
-            TableDescriptor table, TableContents contents, TableChange.Warmth change) {
+            TableDescriptor table, TableContents contents, TableChange.WarmCapacity change) {
         TableDescription.Builder description =
                 described(table, contents, Map.of(), change.indexes().keySet());
         description.warmThroughput(warm(table, !change.table().equals(ProvisionedThroughput.NONE)));
@@ -355,7 +355,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     /** Of a table or index that is being made: what more is warm than without being asked for. */
     private static WarmThroughput warmed(Throughput throughput) {
         ProvisionedThroughput warm = throughput.warm();
-        ProvisionedThroughput unasked = throughput.warmUnasked();
+        ProvisionedThroughput unasked = throughput.defaultWarm();
         return new WarmThroughput(
                 warm.readUnits() == unasked.readUnits()
                         ? OptionalLong.empty()

@@ -1,11 +1,11 @@
 package dev.stator.api.shapes;
 
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 
 /**
  * Describes an export or an import.
  *
  * @param table as the transfer has it
  */
-public record TransferResponse(Transfer transfer, String arn, TableDescription table)
+public record TransferResponse(ImportExport transfer, String arn, TableDescription table)
         implements ApiResponse {}

@@ -2,7 +2,7 @@ package dev.stator.archive.compaction;
 
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.Layer;
+import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment.NewBackups;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  */
 final class BackupCheck {
     private final Epoch epoch;
-    private final Draft draft;
+    private final DraftManifest draft;
     private final ObjectCheck check;
 
     private NewBackups wanted = NewBackups.NONE;
@@ -38,15 +38,15 @@ final class BackupCheck {
     private final Set<String> passed = new HashSet<>();
     private final Set<String> unlisted = new HashSet<>();
 
-    private record Needed(Layer layer, int index) {}
+    private record NeededFile(SortedRun sortedRun, int index) {}
 
-    BackupCheck(Epoch epoch, Draft draft, ObjectCheck check) {
+    BackupCheck(Epoch epoch, DraftManifest draft, ObjectCheck check) {
         this.epoch = epoch;
         this.draft = draft;
         this.check = check;
     }
 
-    void demand(NewBackups latest) {
+    void request(NewBackups latest) {
         wanted = latest;
     }
 
@@ -57,27 +57,27 @@ final class BackupCheck {
 
     /** Returns whether there was something to do. */
     boolean step() throws IOException {
-        if (served == round.demand()) {
-            if (served == wanted.demand()) {
+        if (served == round.request()) {
+            if (served == wanted.request()) {
                 return false;
             }
             round = wanted;
             roundManifest = draft.number();
         }
         // Merges replace layers during a round, so each step asks the draft again.
-        NavigableMap<String, Needed> left = left();
-        if (!left.isEmpty()) {
-            Needed first = left.firstEntry().getValue();
-            if (unlisted.contains(left.firstKey())) {
-                check.check(first.layer(), first.index());
+        NavigableMap<String, NeededFile> remaining = remaining();
+        if (!remaining.isEmpty()) {
+            NeededFile first = remaining.firstEntry().getValue();
+            if (unlisted.contains(remaining.firstKey())) {
+                check.check(first.sortedRun(), first.index());
                 // The check reads a part and its copy.
-                passed.addAll(List.of(left.firstKey(), left.firstKey() + Epoch.COPY));
+                passed.addAll(List.of(remaining.firstKey(), remaining.firstKey() + Epoch.COPY));
             } else {
-                list(left);
+                list(remaining);
             }
         }
-        if (passed.containsAll(left.keySet()) && !draft.isChanged() && check.checkManifest()) {
-            served = round.demand();
+        if (passed.containsAll(remaining.keySet()) && !draft.isChanged() && check.checkManifest()) {
+            served = round.request();
             passed.clear();
             unlisted.clear();
         }
@@ -85,34 +85,34 @@ final class BackupCheck {
     }
 
     /** Returns the objects that the round has yet to see, by name. */
-    private NavigableMap<String, Needed> left() {
-        NavigableMap<String, Needed> left = new TreeMap<>();
-        for (Layer layer : draft.layers()) {
-            for (int i = 0; i < layer.parts().size(); i++) {
-                Layer.Part part = layer.parts().get(i);
-                if (layer.id().manifest() <= roundManifest && isNeeded(part)) {
-                    String name = epoch.nameOf(layer.id(), part.number());
-                    left.put(name, new Needed(layer, i));
-                    if (part.hasCopy()) {
-                        left.put(name + Epoch.COPY, new Needed(layer, i));
+    private NavigableMap<String, NeededFile> remaining() {
+        NavigableMap<String, NeededFile> remaining = new TreeMap<>();
+        for (SortedRun sortedRun : draft.sortedRuns()) {
+            for (int i = 0; i < sortedRun.files().size(); i++) {
+                SortedRun.RunFile file = sortedRun.files().get(i);
+                if (sortedRun.id().manifest() <= roundManifest && isNeeded(file)) {
+                    String name = epoch.nameOf(sortedRun.id(), file.number());
+                    remaining.put(name, new NeededFile(sortedRun, i));
+                    if (file.hasCopy()) {
+                        remaining.put(name + Epoch.COPY, new NeededFile(sortedRun, i));
                     }
                 }
             }
         }
-        left.keySet().removeIf(passed::contains);
-        return left;
+        remaining.keySet().removeIf(passed::contains);
+        return remaining;
     }
 
-    private boolean isNeeded(Layer.Part part) {
-        return part.oldestMicrosOf(TableId.NONE).isPresent()
-                || part.tables().keySet().stream().anyMatch(round.tables()::contains);
+    private boolean isNeeded(SortedRun.RunFile file) {
+        return file.oldestMicrosOf(TableId.NONE).isPresent()
+                || file.tables().keySet().stream().anyMatch(round.tables()::contains);
     }
 
     /** Lists one page, which begins at the first of the objects or a few names before it. */
-    private void list(NavigableMap<String, Needed> left) throws IOException {
-        String before = left.firstKey().substring(0, left.firstKey().length() - 1);
+    private void list(NavigableMap<String, NeededFile> remaining) throws IOException {
+        String before = remaining.firstKey().substring(0, remaining.firstKey().length() - 1);
         List<ObjectStore.Listed> page =
-                epoch.store().list(epoch.layersPrefix(), before, ObjectStore.LIST_MAX);
+                epoch.store().list(epoch.sortedRunsPrefix(), before, ObjectStore.LIST_MAX);
         Map<String, Long> sizes =
                 page.stream()
                         .collect(
@@ -120,15 +120,15 @@ final class BackupCheck {
                                         ObjectStore.Listed::name,
                                         ObjectStore.Listed::sizeBytes,
                                         Math::min));
-        Map<String, Needed> covered =
+        Map<String, NeededFile> covered =
                 page.size() < ObjectStore.LIST_MAX
-                        ? left
-                        : left.headMap(page.getLast().name(), true);
+                        ? remaining
+                        : remaining.headMap(page.getLast().name(), true);
         covered.forEach((name, needed) -> {
             boolean isThere =
                     sizes.getOrDefault(name, 0L)
-                                    == needed.layer().parts().get(needed.index()).sizeBytes()
-                            && check.wasRead(needed.layer(), needed.index());
+                                    == needed.sortedRun().files().get(needed.index()).sizeBytes()
+                            && check.wasRead(needed.sortedRun(), needed.index());
             (isThere ? passed : unlisted).add(name);
         });
     }

@@ -4,7 +4,7 @@ import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.manifest.Section;
 import dev.stator.archive.manifest.TableHistory;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,18 +25,18 @@ import java.util.concurrent.TimeUnit;
  * or for the first manifest after a minute.
  */
 final class DraftSections {
-    private static final long MARK_WAIT_MICROS = TimeUnit.MINUTES.toMicros(1);
+    private static final long WATERMARK_WAIT_MICROS = TimeUnit.MINUTES.toMicros(1);
 
-    private static final class Stored {
+    private static final class StoredSection {
         final Section section;
         final int tables;
         final long groups;
         final long micros;
         boolean isChanged;
-        boolean lacksMarks;
-        long lacksMarksSinceMicros;
+        boolean lacksWatermarks;
+        long lacksWatermarksSinceMicros;
 
-        Stored(Section section, int tables, long groups, long micros) {
+        StoredSection(Section section, int tables, long groups, long micros) {
             this.section = section;
             this.tables = tables;
             this.groups = groups;
@@ -47,13 +47,13 @@ final class DraftSections {
     private final int sectionGroups;
 
     /** By their first tables. The first section also takes all lower ids. */
-    private final NavigableMap<TableId, Stored> sections = new TreeMap<>();
+    private final NavigableMap<TableId, StoredSection> sections = new TreeMap<>();
 
     DraftSections(int sectionGroups) {
         this.sectionGroups = sectionGroups;
     }
 
-    private Optional<Stored> of(TableId table) {
+    private Optional<StoredSection> of(TableId table) {
         return Optional.ofNullable(sections.floorEntry(table))
                 .or(() -> Optional.ofNullable(sections.firstEntry()))
                 .map(Map.Entry::getValue);
@@ -67,12 +67,12 @@ final class DraftSections {
         sections.values().forEach(stored -> stored.isChanged = true);
     }
 
-    void marked(TableId table, long nowMicros) {
+    void watermarkAdvanced(TableId table, long nowMicros) {
         of(table)
-                .filter(stored -> !stored.lacksMarks)
+                .filter(stored -> !stored.lacksWatermarks)
                 .ifPresent(stored -> {
-                    stored.lacksMarks = true;
-                    stored.lacksMarksSinceMicros = nowMicros;
+                    stored.lacksWatermarks = true;
+                    stored.lacksWatermarksSinceMicros = nowMicros;
                 });
     }
 
@@ -80,13 +80,14 @@ final class DraftSections {
     boolean areStale(long nowMicros, long ageMicrosMax) {
         return sections.values().stream()
                 .anyMatch(stored ->
-                        stored.lacksMarks || Math.abs(nowMicros - stored.micros) > ageMicrosMax);
+                        stored.lacksWatermarks
+                                || Math.abs(nowMicros - stored.micros) > ageMicrosMax);
     }
 
     /** Returns the last manifest of whose log objects no section lacks a mark. */
-    long markedUpTo() {
+    long watermarksStoredUpTo() {
         return sections.values().stream()
-                .filter(stored -> stored.lacksMarks)
+                .filter(stored -> stored.lacksWatermarks)
                 .mapToLong(stored -> stored.section.number())
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -102,11 +103,11 @@ final class DraftSections {
                 .ifPresent(oldest -> oldest.isChanged = true);
         List<DraftTable> chosen = new ArrayList<>();
         long groups = 0;
-        for (Stored stored : sections.values()) {
+        for (StoredSection stored : sections.values()) {
             stored.isChanged |=
-                    stored.lacksMarks
-                            && Math.abs(nowMicros - stored.lacksMarksSinceMicros)
-                                    > MARK_WAIT_MICROS;
+                    stored.lacksWatermarks
+                            && Math.abs(nowMicros - stored.lacksWatermarksSinceMicros)
+                                    > WATERMARK_WAIT_MICROS;
             // A section that has shrunk joins the next.
             stored.isChanged |= groups > 0 && 2 * groups < sectionGroups;
             groups = stored.isChanged ? groups + stored.groups : 0;
@@ -127,7 +128,10 @@ final class DraftSections {
      * @param tableCount of the whole draft
      */
     List<Section> renew(
-            Manifest.Head head, List<Folded> folded, List<TableHistory> chosen, int tableCount) {
+            Manifest.Head head,
+            List<CompactedUploads> compacted,
+            List<TableHistory> chosen,
+            int tableCount) {
         sections.values().removeIf(stored -> stored.isChanged);
         int kept = sections.values().stream().mapToInt(stored -> stored.tables).sum();
         Invariants.check(
@@ -145,13 +149,14 @@ final class DraftSections {
                     && Objects.equals(next, sections.higherKey(chosen.get(end).id()))) {
                 end++;
             }
-            cut(head, folded, chosen.subList(first, end));
+            divide(head, compacted, chosen.subList(first, end));
         }
         return sections.values().stream().map(stored -> stored.section).toList();
     }
 
     /** Cuts consecutive tables into sections of about equal size, and below twice the usual one. */
-    private void cut(Manifest.Head head, List<Folded> folded, List<TableHistory> tables) {
+    private void divide(
+            Manifest.Head head, List<CompactedUploads> compacted, List<TableHistory> tables) {
         long all = groupsOf(tables);
         long each = Math.ceilDiv(all, Math.max(1, all / sectionGroups));
         for (int end = 0; end < tables.size(); ) {
@@ -161,8 +166,9 @@ final class DraftSections {
                 groups += groupsOf(tables.get(end++));
             }
             TableId id = tables.get(first).id();
-            Section section = new Section(id, head.number(), head.serial(), folded);
-            sections.put(id, new Stored(section, end - first, groups, head.publishedMicros()));
+            Section section = new Section(id, head.number(), head.serial(), compacted);
+            sections.put(
+                    id, new StoredSection(section, end - first, groups, head.publishedMicros()));
         }
     }
 
@@ -171,6 +177,6 @@ final class DraftSections {
     }
 
     private static long groupsOf(TableHistory table) {
-        return Math.max(1, table.chains().size());
+        return Math.max(1, table.logs().size());
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.archive.compaction;
 
-import dev.stator.archive.manifest.Chain;
+import dev.stator.archive.manifest.ArchivedLog;
 import dev.stator.archive.manifest.Clocks;
 import dev.stator.archive.manifest.FrozenPin;
 import dev.stator.archive.manifest.KeySlices;
@@ -10,9 +10,9 @@ import dev.stator.archive.sortedrun.Rank;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
-import dev.stator.protocol.archive.ArchivedMoments.Reach;
+import dev.stator.protocol.archive.RestorableSpans.TableProgress;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,11 +41,11 @@ final class DraftTable {
     private final List<FrozenPin> frozen = new ArrayList<>();
     private final List<Span> ended = new ArrayList<>();
     private final List<Clocks.Correction> corrections = new ArrayList<>();
-    private final List<Long> sparedPins = new ArrayList<>();
-    private final DraftDoubts doubts = new DraftDoubts();
+    private final List<Long> exemptPins = new ArrayList<>();
+    private final DraftDamageGaps damageGaps = new DraftDamageGaps();
 
     /** In the order of their groups. */
-    private final List<DraftChain> chains = new ArrayList<>();
+    private final List<DraftLog> logs = new ArrayList<>();
 
     /** The chains' groups, and room for more. A search in them touches little memory. */
     private long[] groups = new long[1];
@@ -73,11 +73,11 @@ final class DraftTable {
         pins = table.pins();
         frozen.addAll(table.frozen());
         ended.addAll(table.ended());
-        doubts.all().addAll(table.doubts());
-        table.chains().forEach(chain -> add(new DraftChain(chain)));
-        table.clocks().groups().forEach(group -> chain(group.id()).clock().load(group));
+        damageGaps.all().addAll(table.damageGaps());
+        table.logs().forEach(log -> add(new DraftLog(log)));
+        table.clocks().groups().forEach(group -> log(group.id()).clock().load(group));
         corrections.addAll(table.clocks().corrections());
-        sparedPins.addAll(table.clocks().sparedPins());
+        exemptPins.addAll(table.clocks().exemptPins());
     }
 
     TableHistory toHistory() {
@@ -89,16 +89,16 @@ final class DraftTable {
                 pins,
                 frozen,
                 ended,
-                chains.stream().map(DraftChain::toChain).toList(),
-                doubts.all(),
+                logs.stream().map(DraftLog::toArchivedLog).toList(),
+                damageGaps.all(),
                 clocks());
     }
 
     Clocks clocks() {
         return new Clocks(
-                chains.stream().map(chain -> chain.clock().toGroup(chain.group())).toList(),
+                logs.stream().map(log -> log.clock().toGroup(log.group())).toList(),
                 List.copyOf(corrections),
-                List.copyOf(sparedPins));
+                List.copyOf(exemptPins));
     }
 
     TableId id() {
@@ -114,7 +114,7 @@ final class DraftTable {
     }
 
     DraftTable createdAt(long micros) {
-        createdMicros = micros <= beganMicros + Dating.TOLERANCE_MICROS ? micros : 0;
+        createdMicros = micros <= beganMicros + TimeRecord.TOLERANCE_MICROS ? micros : 0;
         return this;
     }
 
@@ -126,7 +126,7 @@ final class DraftTable {
         return endedMicros != 0;
     }
 
-    boolean isGivenUp() {
+    boolean isOversized() {
         return exceededBytes != 0;
     }
 
@@ -138,37 +138,37 @@ final class DraftTable {
         return !pins.isEmpty();
     }
 
-    DraftDoubts doubts() {
-        return doubts;
+    DraftDamageGaps damageGaps() {
+        return damageGaps;
     }
 
-    Collection<DraftChain> chains() {
-        return chains;
+    Collection<DraftLog> logs() {
+        return logs;
     }
 
-    @Nullable DraftChain find(GroupId group) {
+    @Nullable DraftLog find(GroupId group) {
         int position = positionOf(group);
-        return position < 0 ? null : chains.get(position);
+        return position < 0 ? null : logs.get(position);
     }
 
-    DraftChain chain(GroupId group) {
-        DraftChain known = find(group);
-        return known != null ? known : add(new DraftChain(group));
+    DraftLog log(GroupId group) {
+        DraftLog known = find(group);
+        return known != null ? known : add(new DraftLog(group));
     }
 
     private int positionOf(GroupId group) {
-        return Arrays.binarySearch(groups, 0, chains.size(), group.value());
+        return Arrays.binarySearch(groups, 0, logs.size(), group.value());
     }
 
-    private DraftChain add(DraftChain chain) {
-        int position = -positionOf(chain.group()) - 1;
-        if (chains.size() == groups.length) {
+    private DraftLog add(DraftLog log) {
+        int position = -positionOf(log.group()) - 1;
+        if (logs.size() == groups.length) {
             groups = Arrays.copyOf(groups, 2 * groups.length);
         }
-        System.arraycopy(groups, position, groups, position + 1, chains.size() - position);
-        groups[position] = chain.group().value();
-        chains.add(position, chain);
-        return chain;
+        System.arraycopy(groups, position, groups, position + 1, logs.size() - position);
+        groups[position] = log.group().value();
+        logs.add(position, log);
+        return log;
     }
 
     // ---- Reach
@@ -178,38 +178,40 @@ final class DraftTable {
     }
 
     /** Notes the timestamp of a change that the layers get. */
-    void stamped(long micros) {
+    void noteTimestamp(long micros) {
         highestMicros = Math.max(highestMicros, micros);
     }
 
     /** Returns the latest demand after which all keys have a mark that their chain has reached. */
-    Reach reach() {
-        List<DraftChain.Demanded> marks =
-                chains.stream().flatMap(chain -> chain.demanded().stream()).toList();
-        long demand = Long.MAX_VALUE;
-        for (var slice : KeySlices.of(marks, DraftChain.Demanded::range).values()) {
-            demand =
+    TableProgress progress() {
+        List<DraftLog.RequestedWatermark> watermarks =
+                logs.stream().flatMap(log -> log.requested().stream()).toList();
+        long uploadRequest = Long.MAX_VALUE;
+        for (var slice : KeySlices.of(watermarks, DraftLog.RequestedWatermark::range).values()) {
+            uploadRequest =
                     Math.min(
-                            demand,
-                            slice.stream().mapToLong(DraftChain.Demanded::demand).max().orElse(0));
+                            uploadRequest,
+                            slice.stream()
+                                    .mapToLong(DraftLog.RequestedWatermark::uploadRequest)
+                                    .max()
+                                    .orElse(0));
         }
-        return new Reach(demand, highestMicros);
+        return new TableProgress(uploadRequest, highestMicros);
     }
 
     /**
      * Once all keys have their last mark, no change can follow. The window then goes on beyond the
      * millisecond of the highest timestamp, whatever the leaders' clocks were.
      */
-    void settleIfLast() {
-        if (chains.stream().anyMatch(DraftChain::hasLastMark)
-                && reach().demand() == ArchiveRecord.Mark.LAST) {
+    void closeIfLast() {
+        if (logs.stream().anyMatch(DraftLog::hasLastWatermark)
+                && progress().uploadRequest() == ArchiveRecord.Watermark.LAST) {
             long micros = highestMicros + TimeUnit.MILLISECONDS.toMicros(1);
-            for (DraftChain chain : chains) {
-                chain.add(new Chain.Mark(chain.reachedLsn(), micros));
-                chain.clock()
+            for (DraftLog log : logs) {
+                log.add(new ArchivedLog.Watermark(log.reachedLsn(), micros));
+                log.clock()
                         .endGaps(
-                                new Clocks.Reading(chain.reachedLsn(), highestMicros),
-                                highestMicros);
+                                new Clocks.Reading(log.reachedLsn(), highestMicros), highestMicros);
             }
         }
     }
@@ -217,37 +219,40 @@ final class DraftTable {
     // ---- Spans
 
     /** Lets the children of the splits that a chain has reached go on with its span. */
-    void handOver(DraftChain parent) {
-        for (Chain.Split split = parent.takeReachedSplit();
+    void passSpanToChildren(DraftLog parent) {
+        for (ArchivedLog.Split split = parent.takeReachedSplit();
                 split != null;
                 split = parent.takeReachedSplit()) {
             Span span = Objects.requireNonNull(parent.span());
-            long settled = parent.settledMicros(split.lsn() - 1);
-            Span upper = new Span(split.childRange(), span.floor(), span.fromMicros(), settled);
-            DraftChain child = chain(split.child());
+            long closedMicros = parent.closedMicros(split.lsn() - 1);
+            Span upper =
+                    new Span(split.childRange(), span.floor(), span.fromMicros(), closedMicros);
+            DraftLog child = log(split.child());
             if (child.hasSpan() || !child.allows(span.floor())) {
                 end(upper);
             } else {
                 child.begin(upper, split.lsn());
                 child.clock().inherit(parent.clock(), split.lsn());
-                child.add(new Chain.Mark(split.lsn(), settled));
-                child.thinnedBelow(parent.exactFromLsn());
-                handOver(child);
+                child.add(new ArchivedLog.Watermark(split.lsn(), closedMicros));
+                child.versionsDroppedBelow(parent.exactFromLsn());
+                passSpanToChildren(child);
             }
         }
     }
 
-    void beginAt(DraftChain chain, ArchiveRecord.BaseEnd base) {
+    void beginAt(DraftLog log, ArchiveRecord.FullCopyEnd fullCopy) {
 
-        end(chain.span());
+        end(log.span());
         // A clock that was behind dates the base too early: it must not replace a damaged pin.
         long fromMicros =
-                doubts.all().isEmpty() || chain.clock().refusals.isEmpty()
-                        ? base.validFromMicros()
-                        : Math.max(base.validFromMicros(), chain.clock().highest.micros());
-        chain.begin(new Span(base.range(), Rank.ofBase(base.lsn()), fromMicros, 0), base.lsn());
-        doubts.rebased(Objects.requireNonNull(chain.span()));
-        handOver(chain);
+                damageGaps.all().isEmpty() || log.clock().refusals.isEmpty()
+                        ? fullCopy.validFromMicros()
+                        : Math.max(fullCopy.validFromMicros(), log.clock().highest.micros());
+        log.begin(
+                new Span(fullCopy.range(), Rank.ofFullCopy(fullCopy.lsn()), fromMicros, 0),
+                fullCopy.lsn());
+        damageGaps.onFullCopy(Objects.requireNonNull(log.span()));
+        passSpanToChildren(log);
     }
 
     /** Keeps the moments of a span that its chain is about to give up. */
@@ -261,11 +266,11 @@ final class DraftTable {
      * Takes back the moments from one on, since versions are wrong or lost. A chain without a span
      * has no known range, so it may have such versions.
      */
-    void distrust(Predicate<KeyRange> isAffected, long fromMicros) {
-        for (DraftChain chain : chains) {
-            if (!chain.hasSpan() || isAffected.test(chain.range())) {
-                end(chain.span());
-                chain.breakAbove(0);
+    void invalidate(Predicate<KeyRange> isAffected, long fromMicros) {
+        for (DraftLog log : logs) {
+            if (!log.hasSpan() || isAffected.test(log.range())) {
+                end(log.span());
+                log.breakAbove(0);
             }
         }
         endBefore(isAffected, fromMicros);
@@ -283,17 +288,17 @@ final class DraftTable {
     // ---- Wrong clocks
 
     /** Replaces a chain's marks, which have been ahead since a time, by its last one. */
-    void turnBack(DraftChain chain, long sinceMicros, long nowMicros) {
-        GroupClock clock = chain.clock();
-        long micros = clock.mark().micros();
-        freeze(chain, Math.min(sinceMicros, clock.settledMicros + 1));
+    void rewindWatermarks(DraftLog log, long sinceMicros, long nowMicros) {
+        GroupClock clock = log.clock();
+        long micros = clock.watermark().micros();
+        freeze(log, Math.min(sinceMicros, clock.closedMicros + 1));
         ended.replaceAll(span ->
-                span.toMicros() > micros && span.range().intersect(chain.range()).isPresent()
+                span.toMicros() > micros && span.range().intersect(log.range()).isPresent()
                         ? span.to(sinceMicros - 1)
                         : span);
         ended.removeIf(Span::isEmpty);
-        chain.forgetMarks();
-        chain.add(new Chain.Mark(clock.mark().lsn(), clock.settledMicros));
+        log.forgetWatermarks();
+        log.add(new ArchivedLog.Watermark(clock.watermark().lsn(), clock.closedMicros));
         if (horizonMicros > nowMicros) {
             // Merges have kept the last version of each key, which is all that the present needs.
             horizonMicros = micros - 1;
@@ -305,61 +310,61 @@ final class DraftTable {
      *
      * @param limitMicros the gaps that end by then stay
      */
-    void correct(DraftChain chain, Clocks.Reading whole, long limitMicros) {
-        if (corrections.size() >= CORRECTIONS_MAX * chains.size()) {
+    void correct(DraftLog log, Clocks.Reading upTo, long limitMicros) {
+        if (corrections.size() >= CORRECTIONS_MAX * logs.size()) {
             return;
         }
-        GroupClock clock = chain.clock();
-        long from = whole.micros() - 1;
+        GroupClock clock = log.clock();
+        long from = upTo.micros() - 1;
         corrections.add(
                 new Clocks.Correction(
-                        chain.range(),
-                        Rank.ofBase(whole.lsn()),
+                        log.range(),
+                        Rank.ofFullCopy(upTo.lsn()),
                         from,
                         clock.highest.micros(),
-                        wholePinsIn(new Gap(from, Gap.OPEN))));
-        doubts.countFrom(clocks());
-        chain.beginBy(from);
-        clock.endGaps(new Clocks.Reading(whole.lsn(), from), limitMicros);
-        clock.highest = new Clocks.Reading(whole.lsn(), from + Dating.TOLERANCE_MICROS);
+                        intactPinsIn(new Gap(from, Gap.OPEN))));
+        damageGaps.countFrom(clocks());
+        log.beginNoLaterThan(from);
+        clock.endGaps(new Clocks.Reading(upTo.lsn(), from), limitMicros);
+        clock.highest = new Clocks.Reading(upTo.lsn(), from + TimeRecord.TOLERANCE_MICROS);
         highestMicros = 0;
-        chains.forEach(each -> stamped(each.clock().highest.micros()));
+        logs.forEach(each -> noteTimestamp(each.clock().highest.micros()));
     }
 
     /** A backup has its writes whatever the clocks were, so a new gap does not take it. */
-    void sparePinsIn(Gap gap) {
-        if (pins.stream().anyMatch(pin -> gap.contains(pin) && !sparedPins.contains(pin))) {
-            wholePinsIn(gap).stream()
-                    .filter(pin -> !sparedPins.contains(pin))
-                    .forEach(sparedPins::add);
+    void exemptPinsIn(Gap gap) {
+        if (pins.stream().anyMatch(pin -> gap.contains(pin) && !exemptPins.contains(pin))) {
+            intactPinsIn(gap).stream()
+                    .filter(pin -> !exemptPins.contains(pin))
+                    .forEach(exemptPins::add);
         }
     }
 
-    private List<Long> wholePinsIn(Gap gap) {
-        return toHistory().without(List.of()).wholePins().stream().filter(gap::contains).toList();
+    private List<Long> intactPinsIn(Gap gap) {
+        return toHistory().without(List.of()).intactPins().stream().filter(gap::contains).toList();
     }
 
     /** Returns whether a group's marks have not passed the gaps that wrong clocks have left. */
     boolean endsInClockGap() {
-        return chains.stream()
-                .anyMatch(chain ->
-                        chain.hasSpan()
-                                && chain.clock()
+        return logs.stream()
+                .anyMatch(log ->
+                        log.hasSpan()
+                                && log.clock()
                                         .refusesAny(
                                                 new Gap(
-                                                        chain.settledMicros(chain.reachedLsn()) + 2,
+                                                        log.closedMicros(log.reachedLsn()) + 2,
                                                         Gap.OPEN)));
     }
 
     /** Keeps later entries out of the whole pins from a moment on, whose times will come again. */
-    private void freeze(DraftChain chain, long fromMicros) {
-        Span own = chain.span();
+    private void freeze(DraftLog log, long fromMicros) {
+        Span own = log.span();
         if (pins.isEmpty() || pins.getLast() < fromMicros || own == null) {
             return;
         }
-        long lastLsn = chain.reachedLsn();
+        long lastLsn = log.reachedLsn();
         List<Span> spans = new ArrayList<>(ended);
-        spans.add(own.to(chain.settledMicros(lastLsn)));
+        spans.add(own.to(log.closedMicros(lastLsn)));
         List<FrozenPin> added = new ArrayList<>();
         for (long pin : pins.reversed()) {
             if (pin < fromMicros) {
@@ -373,14 +378,14 @@ final class DraftTable {
                                 added.add(
                                         new FrozenPin(
                                                 new Span(range, span.floor(), pin, pin),
-                                                Rank.ofBase(lastLsn))));
+                                                Rank.ofFullCopy(lastLsn))));
             }
         }
         if (!added.isEmpty()) {
             // While another partition can still get the rest of a transaction, the moment needs
             // this part.
-            List<Long> whole = toHistory().without(List.of()).wholePins();
-            added.stream().filter(pin -> whole.contains(pin.micros())).forEach(frozen::add);
+            List<Long> restorable = toHistory().without(List.of()).intactPins();
+            added.stream().filter(pin -> restorable.contains(pin.micros())).forEach(frozen::add);
         }
     }
 
@@ -390,22 +395,23 @@ final class DraftTable {
     }
 
     /** Returns whether a hole may stem from the time in which the table was not archived. */
-    boolean excusesHole(DraftChain chain) {
-        return chain.settledMicros(chain.reachedLsn()) < resumedMicros;
+    boolean expectsHole(DraftLog log) {
+        return log.closedMicros(log.reachedLsn()) < resumedMicros;
     }
 
     // ---- Retention
 
     /** Returns whether that changes the table. */
-    boolean keepFor(long micros, long sizeBoundBytes, long nowMicros) {
-        boolean isGivenUpStill = exceededBytes == sizeBoundBytes && !hasEnded();
-        boolean changes = periodMicros != micros || hasEnded() || (isGivenUp() && !isGivenUpStill);
+    boolean retainFor(long micros, long sizeBoundBytes, long nowMicros) {
+        boolean isStillOversized = exceededBytes == sizeBoundBytes && !hasEnded();
+        boolean changes =
+                periodMicros != micros || hasEnded() || (isOversized() && !isStillOversized);
         if (hasEnded()) {
             resumedMicros = nowMicros;
         }
         periodMicros = micros;
         endedMicros = 0;
-        exceededBytes = isGivenUpStill ? exceededBytes : 0;
+        exceededBytes = isStillOversized ? exceededBytes : 0;
         return changes;
     }
 
@@ -420,7 +426,7 @@ final class DraftTable {
      * @return whether that changes the table
      */
     boolean postponeEnd(long nowMicros) {
-        boolean postpones = hasEnded() && !isEndPostponed && !hasWholePins();
+        boolean postpones = hasEnded() && !isEndPostponed && !hasReachedPins();
         if (postpones) {
             isEndPostponed = true;
             endedMicros = nowMicros;
@@ -429,8 +435,8 @@ final class DraftTable {
     }
 
     /** Returns whether no pin waits for its moment. */
-    boolean hasWholePins() {
-        return toHistory().without(List.of()).wholePins().equals(pins);
+    boolean hasReachedPins() {
+        return toHistory().without(List.of()).intactPins().equals(pins);
     }
 
     /**
@@ -438,10 +444,10 @@ final class DraftTable {
      *
      * @return whether the pins have changed
      */
-    boolean pin(Collection<Long> moments) {
+    boolean pin(Collection<Long> times) {
         List<Long> before = pins;
         pins =
-                moments.stream()
+                times.stream()
                         .filter(micros ->
                                 micros >= horizonMicros
                                         || Collections.binarySearch(before, micros) >= 0)
@@ -449,32 +455,33 @@ final class DraftTable {
                         .sorted()
                         .toList();
         frozen.removeIf(pin -> Collections.binarySearch(pins, pin.micros()) < 0);
-        sparedPins.retainAll(pins);
+        exemptPins.retainAll(pins);
         return !pins.equals(before);
     }
 
     /** Returns whether nothing of the table is needed any more, but for its pins. */
     boolean hasExpired(long nowMicros, long slackMicros) {
-        return hasEnded() && (isGivenUp() || nowMicros - endedMicros > periodMicros + slackMicros);
+        return hasEnded()
+                && (isOversized() || nowMicros - endedMicros > periodMicros + slackMicros);
     }
 
     /** Returns the latest settled time of each group that has one. */
-    LongStream settledTimes() {
-        return settledTimesOfFirst(chains.size());
+    LongStream closedTimestamps() {
+        return closedTimestampsOfFirst(logs.size());
     }
 
-    LongStream settledTimesOfFirst(int count) {
-        return chains.stream()
+    LongStream closedTimestampsOfFirst(int count) {
+        return logs.stream()
                 .limit(count)
-                .mapToLong(chain -> chain.settledMicros(Long.MAX_VALUE))
+                .mapToLong(log -> log.closedMicros(Long.MAX_VALUE))
                 .filter(micros -> micros > 0);
     }
 
     /** The horizon follows the slowest group, so that a clock that is ahead does not move it. */
-    void age(long nowMicros, long slackMicros) {
-        chains.forEach(DraftChain::dropUselessBases);
-        long settled = settledTimes().min().orElse(0);
-        forgetBefore(Math.min(nowMicros, settled) - periodMicros - slackMicros);
+    void advanceHorizon(long nowMicros, long slackMicros) {
+        logs.forEach(DraftLog::dropUselessFullCopies);
+        long closedMicros = closedTimestamps().min().orElse(0);
+        forgetBefore(Math.min(nowMicros, closedMicros) - periodMicros - slackMicros);
     }
 
     /** Shortens the window to a share of its length. Its latest moment stays. */
@@ -492,8 +499,8 @@ final class DraftTable {
         horizonMicros = Math.max(horizonMicros, micros);
         corrections.removeIf(each ->
                 each.highestMicros() < horizonMicros && pins.stream().noneMatch(each::appliesAt));
-        for (DraftChain chain : chains) {
-            chain.clock()
+        for (DraftLog log : logs) {
+            log.clock()
                     .refusals
                     .removeIf(each ->
                             each.gap().toMicros() < horizonMicros
@@ -504,21 +511,21 @@ final class DraftTable {
     }
 
     /** Leaves the table out until it is archived anew or the bound of size is another. */
-    void giveUp(long sizeBoundBytes) {
+    void markOversized(long sizeBoundBytes) {
         exceededBytes = sizeBoundBytes;
         if (isPinned()) {
             keepPinsOnly();
         } else {
-            chains.clear();
+            logs.clear();
             ended.clear();
         }
     }
 
     /** Ends the window of a pinned table, so that merges drop all that no pin needs. */
     void keepPinsOnly() {
-        for (DraftChain chain : chains) {
-            end(chain.span());
-            chain.breakAbove(0);
+        for (DraftLog log : logs) {
+            end(log.span());
+            log.breakAbove(0);
         }
         long lastMicros = pins.getLast();
         ended.replaceAll(span -> span.to(Math.min(span.toMicros(), lastMicros)));

@@ -3,7 +3,7 @@ package dev.stator.archive.compaction;
 import dev.stator.archive.log.Digests;
 import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Digest;
+import dev.stator.protocol.format.ArchiveRecord.EntriesDigest;
 import dev.stator.replication.GroupId;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,14 +35,14 @@ final class EntryDigests {
     record Difference(KeyRange range, long fromMicros) {}
 
     /** The digests of consecutive entries. */
-    private static final class Chunk {
+    private static final class DigestChunk {
         private final GroupId group;
         private final long firstLsn;
         private final KeyRange range;
         private long[] entries = new long[4];
         private int count;
 
-        Chunk(GroupId group, long firstLsn, KeyRange range) {
+        DigestChunk(GroupId group, long firstLsn, KeyRange range) {
             this.group = group;
             this.firstLsn = firstLsn;
             this.range = range;
@@ -58,10 +58,10 @@ final class EntryDigests {
     }
 
     private final long bytesMax;
-    private final Map<GroupId, NavigableMap<Long, Chunk>> byGroup = new HashMap<>();
+    private final Map<GroupId, NavigableMap<Long, DigestChunk>> byGroup = new HashMap<>();
 
     /** By the age of their newest entries, whose copies are the ones still to come. */
-    private final SequencedSet<Chunk> byAge = new LinkedHashSet<>();
+    private final SequencedSet<DigestChunk> byAge = new LinkedHashSet<>();
 
     private long sizeBytes;
 
@@ -73,12 +73,12 @@ final class EntryDigests {
      * @param range has the entry's keys
      */
     void remember(ArchiveRecord entry, KeyRange range) {
-        Chunk chunk = chunkBefore(entry.group(), entry.lsn());
+        DigestChunk chunk = chunkBefore(entry.group(), entry.lsn());
         if (chunk == null
                 || chunk.firstLsn + chunk.count != entry.lsn()
                 || chunk.count == ENTRIES_PER_CHUNK_MAX
                 || !chunk.range.equals(range)) {
-            chunk = new Chunk(entry.group(), entry.lsn(), range);
+            chunk = new DigestChunk(entry.group(), entry.lsn(), range);
             byGroup.computeIfAbsent(entry.group(), _ -> new TreeMap<>()).put(entry.lsn(), chunk);
             sizeBytes += chunk.sizeBytes();
         }
@@ -89,7 +89,7 @@ final class EntryDigests {
         chunk.entries[chunk.count++] = Digests.of(entry);
         byAge.addLast(chunk);
         while (sizeBytes > bytesMax && byAge.size() > 1) {
-            Chunk oldest = byAge.removeFirst();
+            DigestChunk oldest = byAge.removeFirst();
             sizeBytes -= oldest.sizeBytes();
             byGroup.computeIfPresent(
                     oldest.group,
@@ -101,31 +101,31 @@ final class EntryDigests {
     }
 
     /** Returns null if the copies equal the first ones, or one of those is forgotten. */
-    @Nullable Difference compare(Digest copies) {
+    @Nullable Difference compare(EntriesDigest copies) {
         long firstLsn = copies.lsn() - copies.entries() + 1;
-        long folded = Digests.NONE;
+        long expected = Digests.NONE;
         KeyRange range = null;
         for (long lsn = firstLsn; lsn <= copies.lsn(); lsn++) {
-            Chunk chunk = chunkBefore(copies.group(), lsn);
+            DigestChunk chunk = chunkBefore(copies.group(), lsn);
             if (chunk == null || lsn >= chunk.firstLsn + chunk.count || chunk.at(lsn) == DISPUTED) {
                 return null;
             }
-            folded = Digests.join(folded, chunk.at(lsn));
+            expected = Digests.join(expected, chunk.at(lsn));
             range = range == null ? chunk.range : range;
         }
-        if (range == null || folded == copies.digest()) {
+        if (range == null || expected == copies.digest()) {
             return null;
         }
         for (long lsn = firstLsn; lsn <= copies.lsn(); lsn++) {
-            Chunk chunk = Objects.requireNonNull(chunkBefore(copies.group(), lsn));
+            DigestChunk chunk = Objects.requireNonNull(chunkBefore(copies.group(), lsn));
             chunk.entries[(int) (lsn - chunk.firstLsn)] = DISPUTED;
         }
-        return new Difference(range, Digests.oldestMicros(Digests.join(folded, copies.digest())));
+        return new Difference(range, Digests.oldestMicros(Digests.join(expected, copies.digest())));
     }
 
-    private @Nullable Chunk chunkBefore(GroupId group, long lsn) {
-        NavigableMap<Long, Chunk> chunks = byGroup.get(group);
-        Map.Entry<Long, Chunk> floor = chunks == null ? null : chunks.floorEntry(lsn);
+    private @Nullable DigestChunk chunkBefore(GroupId group, long lsn) {
+        NavigableMap<Long, DigestChunk> chunks = byGroup.get(group);
+        Map.Entry<Long, DigestChunk> floor = chunks == null ? null : chunks.floorEntry(lsn);
         return floor == null ? null : floor.getValue();
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.archive.compaction;
 
-import static dev.stator.protocol.format.Dating.SHORT_JUMP_MICROS;
+import static dev.stator.protocol.format.TimeRecord.SHORT_JUMP_MICROS;
 
 import dev.stator.archive.manifest.Clocks;
 import dev.stator.archive.manifest.Clocks.Reading;
@@ -19,34 +19,34 @@ final class GroupClock {
     private static final int REFUSALS_MAX = 16;
 
     Reading highest = new Reading(0, 0);
-    long settledMicros;
+    long closedMicros;
 
     final List<Refusal> refusals = new ArrayList<>();
 
     /** Every group has a mark twice a minute. A new object for each would lengthen collections. */
-    private long markLsn;
+    private long watermarkLsn;
 
-    private long markMicros;
+    private long watermarkMicros;
 
-    Reading mark() {
-        return new Reading(markLsn, markMicros);
+    Reading watermark() {
+        return new Reading(watermarkLsn, watermarkMicros);
     }
 
-    void mark(Reading reading) {
-        markLsn = reading.lsn();
-        markMicros = reading.micros();
+    void watermark(Reading reading) {
+        watermarkLsn = reading.lsn();
+        watermarkMicros = reading.micros();
     }
 
     void load(Clocks.Group group) {
         highest = group.highest();
-        mark(group.mark());
-        settledMicros = group.settledMicros();
+        watermark(group.watermark());
+        closedMicros = group.closedMicros();
 
         refusals.addAll(group.refusals());
     }
 
     Clocks.Group toGroup(GroupId id) {
-        return new Clocks.Group(id, highest, mark(), settledMicros, List.copyOf(refusals));
+        return new Clocks.Group(id, highest, watermark(), closedMicros, List.copyOf(refusals));
     }
 
     /** The child of a split has its parent's items, with their timestamps. */
@@ -104,14 +104,14 @@ final class GroupClock {
     }
 
     /** Lets a gap that has neither a beginning nor an end begin at a time, if there is one. */
-    boolean giveBackPast(long untilMicros) {
-        List<Refusal> whole =
+    boolean allowTimesBefore(long untilMicros) {
+        List<Refusal> unbounded =
                 refusals.stream()
                         .filter(each -> each.gap().equals(new Gap(0, Gap.OPEN)) && untilMicros > 0)
                         .toList();
-        refusals.removeAll(whole);
-        whole.forEach(each -> refuse(new Refusal(each.lsn(), new Gap(untilMicros, Gap.OPEN))));
-        return !whole.isEmpty();
+        refusals.removeAll(unbounded);
+        unbounded.forEach(each -> refuse(new Refusal(each.lsn(), new Gap(untilMicros, Gap.OPEN))));
+        return !unbounded.isEmpty();
     }
 
     /** Makes the moments before a time a gap of their own, which nothing gives back. */
@@ -130,11 +130,11 @@ final class GroupClock {
     }
 
     /** Every change up to an LSN counts from a time on, so their gaps beyond a limit end there. */
-    void endGaps(Reading whole, long limitMicros) {
+    void endGaps(Reading upTo, long limitMicros) {
         refusals.replaceAll(refusal ->
-                refusal.lsn() <= whole.lsn() && refusal.gap().toMicros() > limitMicros
+                refusal.lsn() <= upTo.lsn() && refusal.gap().toMicros() > limitMicros
                         ? new Refusal(
-                                refusal.lsn(), new Gap(refusal.gap().fromMicros(), whole.micros()))
+                                refusal.lsn(), new Gap(refusal.gap().fromMicros(), upTo.micros()))
                         : refusal);
         refusals.removeIf(refusal -> lengthOf(refusal.gap()) <= 0);
     }

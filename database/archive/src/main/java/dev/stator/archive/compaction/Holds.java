@@ -4,14 +4,14 @@ import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.manifest.Sharing;
 import dev.stator.archive.manifest.Sharing.Hold;
 import dev.stator.archive.manifest.Sharing.Need;
-import dev.stator.archive.manifest.Sharing.Seen;
+import dev.stator.archive.manifest.Sharing.OtherEpoch;
 import dev.stator.archive.manifest.TableHistory;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.admin.TenureEnd;
+import dev.stator.protocol.admin.TermEnd;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * The {@link Sharing} of a draft. An archivist cannot know whether its cluster is a copy that has
  * started before the original. So it holds for a week what its predecessor needed. By then the
- * original has an epoch of its own, whose manifests renew the holds (see {@link EpochWatch}).
+ * original has an epoch of its own, whose manifests renew the holds (see {@link EpochMonitor}).
  *
  * <p>The week counts only the time in which an archivist runs, so no wall clock shortens it.
  */
@@ -41,14 +41,14 @@ final class Holds {
 
     private static final int ENDS_MAX = 16;
 
-    private final List<TenureEnd> ends = new ArrayList<>();
+    private final List<TermEnd> ends = new ArrayList<>();
     private final NavigableMap<Need, Long> untilMicros = new TreeMap<>();
 
     /** Those of the holds that are pins. Each table has another for its window. */
     private final NavigableSet<Need> heldPins = new TreeSet<>();
 
     private SortedSet<Need> needs;
-    private List<Seen> others;
+    private List<OtherEpoch> others;
     private long runMicros;
     private long gainedMicros;
 
@@ -80,19 +80,22 @@ final class Holds {
         ends.subList(0, Math.max(0, ends.size() - ENDS_MAX)).clear();
     }
 
-    private static Optional<TenureEnd> endOf(Manifest manifest) {
-        List<Folded> lastRuns =
-                manifest.folded().stream()
-                        .filter(node -> !node.runs().isEmpty())
-                        .map(node -> new Folded(node.node(), List.of(node.runs().getLast())))
+    private static Optional<TermEnd> endOf(Manifest manifest) {
+        List<CompactedUploads> lastIncarnations =
+                manifest.compacted().stream()
+                        .filter(node -> !node.incarnations().isEmpty())
+                        .map(node ->
+                                new CompactedUploads(
+                                        node.node(), List.of(node.incarnations().getLast())))
                         .toList();
         return manifest.tables().stream()
                 .flatMap(table -> table.window(0).stream())
                 .map(Window::latestMicros)
                 .max(Long::compare)
                 .map(micros ->
-                        new TenureEnd(
-                                Math.min(micros, manifest.head().publishedMicros()), lastRuns));
+                        new TermEnd(
+                                Math.min(micros, manifest.head().publishedMicros()),
+                                lastIncarnations));
     }
 
     static Need windowOf(TableHistory table) {
@@ -128,13 +131,13 @@ final class Holds {
     }
 
     /** Returns whether that changes the manifest. */
-    boolean follow(ArchiveAssignment assignment, long retentionMicros) {
+    boolean apply(ArchiveAssignment assignment, long retentionMicros) {
         SortedSet<Need> before = needs;
         needs = new TreeSet<>();
         assignment
                 .pins()
                 .forEach(pin -> needs.add(new Need(Need.HERE, pin.table(), true, pin.micros())));
-        for (ArchiveAssignment.Need earlier : assignment.needs()) {
+        for (ArchiveAssignment.EpochNeed earlier : assignment.needs()) {
             earlier.pins()
                     .forEach(pin ->
                             needs.add(new Need(earlier.epoch(), pin.table(), true, pin.micros())));
@@ -191,11 +194,11 @@ final class Holds {
                 : 0;
     }
 
-    List<Seen> others() {
+    List<OtherEpoch> others() {
         return others;
     }
 
-    void see(List<Seen> epochs) {
+    void setOthers(List<OtherEpoch> epochs) {
         others = epochs;
     }
 }

@@ -2,10 +2,10 @@ package dev.stator.archive.compaction;
 
 import dev.stator.archive.log.LogObjectName;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.protocol.archive.ArchiveAssignment.Vouched;
+import dev.stator.protocol.archive.ArchiveAssignment.ConfirmedUploads;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,16 +31,16 @@ final class LogObjects {
     private final String cluster;
 
     /** For each node the highest folded sequence of each run, the oldest run first. */
-    private final NavigableMap<NodeId, Map<Long, Long>> folded = new TreeMap<>();
+    private final NavigableMap<NodeId, Map<Long, Long>> compacted = new TreeMap<>();
 
-    private final NavigableMap<NodeId, List<Uploaded>> vouched = new TreeMap<>();
+    private final NavigableMap<NodeId, List<Uploaded>> confirmed = new TreeMap<>();
 
     /** What nodes had vouched for before the epoch knew them. Another epoch may have deleted it. */
     private final Map<NodeId, List<Uploaded>> inherited = new HashMap<>();
 
-    private BooleanSupplier mayOthersFold = () -> false;
+    private BooleanSupplier mayOthersCompact = () -> false;
     private NodeId lastNode = new NodeId(0, 0);
-    private long readWellMicros = -1;
+    private long goodReadMicros = -1;
 
     /** The nodes whose last object that was read is missing or altered. */
     private final Map<NodeId, BadReads> badReads = new HashMap<>();
@@ -53,37 +53,41 @@ final class LogObjects {
     private record BadReads(
             LogObjectName name, int count, long sinceMicros, long lastMicros, boolean isPaused) {}
 
-    LogObjects(String cluster, List<Folded> published) {
+    LogObjects(String cluster, List<CompactedUploads> published) {
         this.cluster = cluster;
-        for (Folded node : published) {
-            node.runs().forEach(run -> runsOf(node.node()).put(run.run(), run.sequence()));
+        for (CompactedUploads node : published) {
+            node.incarnations()
+                    .forEach(incarnation ->
+                            incarnationsOf(node.node())
+                                    .put(incarnation.incarnation(), incarnation.sequence()));
         }
     }
 
-    private Map<Long, Long> runsOf(NodeId node) {
-        return folded.computeIfAbsent(node, _ -> new LinkedHashMap<>());
+    private Map<Long, Long> incarnationsOf(NodeId node) {
+        return compacted.computeIfAbsent(node, _ -> new LinkedHashMap<>());
     }
 
-    List<Folded> folded() {
-        List<Folded> all = new ArrayList<>();
-        folded.forEach((node, runs) -> {
+    List<CompactedUploads> compacted() {
+        List<CompactedUploads> all = new ArrayList<>();
+        compacted.forEach((node, incarnations) -> {
             List<Uploaded> uploads = new ArrayList<>();
-            runs.forEach((run, sequence) -> uploads.add(new Uploaded(run, sequence)));
-            all.add(new Folded(node, uploads));
+            incarnations.forEach(
+                    (incarnation, sequence) -> uploads.add(new Uploaded(incarnation, sequence)));
+            all.add(new CompactedUploads(node, uploads));
         });
         return all;
     }
 
-    void vouch(List<Vouched> nodes) {
-        vouched.clear();
-        for (Vouched node : nodes) {
-            vouched.put(node.node(), node.runs());
-            if (!folded.containsKey(node.node())) {
-                inherited.putIfAbsent(node.node(), node.runs());
+    void confirm(List<ConfirmedUploads> nodes) {
+        confirmed.clear();
+        for (ConfirmedUploads node : nodes) {
+            confirmed.put(node.node(), node.incarnations());
+            if (!compacted.containsKey(node.node())) {
+                inherited.putIfAbsent(node.node(), node.incarnations());
             }
         }
-        if (folded.size() > NODES_MAX) {
-            folded.keySet().retainAll(vouched.keySet());
+        if (compacted.size() > NODES_MAX) {
+            compacted.keySet().retainAll(confirmed.keySet());
         }
     }
 
@@ -92,16 +96,16 @@ final class LogObjects {
         inherited.clear();
     }
 
-    private long sequenceOf(NodeId node, long run) {
-        return folded.getOrDefault(node, Map.of()).getOrDefault(run, 0L);
+    private long sequenceOf(NodeId node, long incarnation) {
+        return compacted.getOrDefault(node, Map.of()).getOrDefault(incarnation, 0L);
     }
 
-    boolean isFolded(LogObjectName name) {
-        return name.sequence() <= sequenceOf(name.node(), name.run());
+    boolean isCompacted(LogObjectName name) {
+        return name.sequence() <= sequenceOf(name.node(), name.incarnation());
     }
 
     void shareWhile(BooleanSupplier condition) {
-        mayOthersFold = condition;
+        mayOthersCompact = condition;
     }
 
     /**
@@ -109,31 +113,37 @@ final class LogObjects {
      * directory was copied, and both clusters vouch for the earlier ones.
      */
     boolean isShared(LogObjectName name) {
-        List<Uploaded> runs = vouched.getOrDefault(name.node(), List.of());
-        return (runs.isEmpty() || runs.getLast().run() != name.run())
-                && mayOthersFold.getAsBoolean();
+        List<Uploaded> incarnations = confirmed.getOrDefault(name.node(), List.of());
+        return (incarnations.isEmpty()
+                        || incarnations.getLast().incarnation() != name.incarnation())
+                && mayOthersCompact.getAsBoolean();
     }
 
-    boolean areFolded(List<Vouched> nodes) {
-        return nodes.stream().allMatch(node -> firstUnfolded(node.node(), node.runs()) == null);
+    boolean areCompacted(List<ConfirmedUploads> nodes) {
+        return nodes.stream()
+                .allMatch(node -> firstUncompacted(node.node(), node.incarnations()) == null);
     }
 
     /** Returns how many vouched objects are not folded, of the node that has the most of them. */
-    long unfoldedMax() {
+    long uncompactedMax() {
         long most = 0;
-        for (var node : vouched.entrySet()) {
-            long unfolded = 0;
-            for (Uploaded run : node.getValue()) {
-                unfolded += Math.max(0, run.sequence() - sequenceOf(node.getKey(), run.run()));
+        for (var node : confirmed.entrySet()) {
+            long uncompacted = 0;
+            for (Uploaded incarnation : node.getValue()) {
+                uncompacted +=
+                        Math.max(
+                                0,
+                                incarnation.sequence()
+                                        - sequenceOf(node.getKey(), incarnation.incarnation()));
             }
-            most = Math.max(most, unfolded);
+            most = Math.max(most, uncompacted);
         }
         return most;
     }
 
     /** Returns the highest vouched sequence of the object's run. */
-    long vouchedOf(LogObjectName name) {
-        return highest(vouched, name);
+    long confirmedOf(LogObjectName name) {
+        return highest(confirmed, name);
     }
 
     boolean mayBeDeleted(LogObjectName name) {
@@ -142,7 +152,7 @@ final class LogObjects {
 
     private static long highest(Map<NodeId, List<Uploaded>> uploads, LogObjectName name) {
         return uploads.getOrDefault(name.node(), List.of()).stream()
-                .filter(run -> run.run() == name.run())
+                .filter(incarnation -> incarnation.incarnation() == name.incarnation())
                 .mapToLong(Uploaded::sequence)
                 .max()
                 .orElse(0);
@@ -169,13 +179,13 @@ final class LogObjects {
     }
 
     /** Returns whether any object has read well since those of a node began to fail. */
-    boolean hasReadWellSince(NodeId node) {
+    boolean hasGoodReadSince(NodeId node) {
         BadReads bad = badReads.get(node);
-        return bad != null && readWellMicros >= bad.sinceMicros();
+        return bad != null && goodReadMicros >= bad.sinceMicros();
     }
 
-    void readWell(LogObjectName name, long nowMicros) {
-        readWellMicros = nowMicros;
+    void noteGoodRead(LogObjectName name, long nowMicros) {
+        goodReadMicros = nowMicros;
         badReads.remove(name.node());
     }
 
@@ -187,9 +197,9 @@ final class LogObjects {
     /** Returns the object to fold next, or null if there is none. */
     @Nullable LogObjectName next(long nowMicros) {
         for (var nodes :
-                List.of(vouched.tailMap(lastNode, false), vouched.headMap(lastNode, true))) {
+                List.of(confirmed.tailMap(lastNode, false), confirmed.headMap(lastNode, true))) {
             for (var node : nodes.entrySet()) {
-                LogObjectName name = firstUnfolded(node.getKey(), node.getValue());
+                LogObjectName name = firstUncompacted(node.getKey(), node.getValue());
                 if (name != null && !isPaused(name.node(), nowMicros)) {
                     lastNode = name.node();
                     return name;
@@ -199,11 +209,11 @@ final class LogObjects {
         return null;
     }
 
-    private @Nullable LogObjectName firstUnfolded(NodeId node, List<Uploaded> runs) {
-        for (Uploaded run : runs) {
-            long done = sequenceOf(node, run.run());
-            if (done < run.sequence()) {
-                return new LogObjectName(cluster, node, run.run(), done + 1);
+    private @Nullable LogObjectName firstUncompacted(NodeId node, List<Uploaded> incarnations) {
+        for (Uploaded incarnation : incarnations) {
+            long done = sequenceOf(node, incarnation.incarnation());
+            if (done < incarnation.sequence()) {
+                return new LogObjectName(cluster, node, incarnation.incarnation(), done + 1);
             }
         }
         return null;
@@ -211,10 +221,10 @@ final class LogObjects {
 
     /** The objects of a run up to this one are done with. */
     void done(LogObjectName name) {
-        Map<Long, Long> runs = runsOf(name.node());
-        runs.put(name.run(), name.sequence());
-        if (runs.size() > ArchiveReport.RUNS_MAX) {
-            runs.remove(runs.keySet().iterator().next());
+        Map<Long, Long> incarnations = incarnationsOf(name.node());
+        incarnations.put(name.incarnation(), name.sequence());
+        if (incarnations.size() > ArchiveReport.INCARNATIONS_MAX) {
+            incarnations.remove(incarnations.keySet().iterator().next());
         }
     }
 }

@@ -2,11 +2,11 @@ package dev.stator.archive.compaction;
 
 import dev.stator.archive.manifest.TableHistory;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.Layer;
-import dev.stator.archive.sortedrun.LayerCursor;
-import dev.stator.archive.sortedrun.LayerKey;
-import dev.stator.archive.sortedrun.LayerWriter;
-import dev.stator.archive.sortedrun.MergedLayers;
+import dev.stator.archive.sortedrun.MergingCursor;
+import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.archive.sortedrun.SortedRunCursor;
+import dev.stator.archive.sortedrun.SortedRunKey;
+import dev.stator.archive.sortedrun.SortedRunWriter;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
@@ -32,15 +32,15 @@ final class Merge {
 
     private record Delete(Bytes key, long rank, long timestampMicros) {}
 
-    private final Layer.Id id;
-    private final List<Layer> inputs;
+    private final SortedRun.Id id;
+    private final List<SortedRun> inputs;
     private final long inputBytes;
     private final boolean isFull;
     private final boolean dropsDeletes;
     private final long beganMicros;
-    private final int partBytes;
-    private final MergedLayers versions;
-    private final LayerWriter writer;
+    private final int fileBytes;
+    private final MergingCursor versions;
+    private final SortedRunWriter writer;
     private final Map<TableId, TableHistory> tables = new HashMap<>();
     private final Map<GroupId, Long> exactFrom = new HashMap<>();
     private final NavigableMap<TableId, Long> keptBytes = new TreeMap<>();
@@ -51,21 +51,21 @@ final class Merge {
     private long tableBytes;
 
     /** Null in a table that the archive keeps no longer. */
-    private @Nullable Thinning thinning;
+    private @Nullable MergeFilter filter;
 
     /** A delete that is written only if an older version of its key is. */
-    private @Nullable Delete held;
+    private @Nullable Delete pendingDelete;
 
-    Merge(Epoch epoch, Draft draft, List<Layer> inputs, int partBytes) {
-        this.id = draft.newLayerId();
+    Merge(Epoch epoch, DraftManifest draft, List<SortedRun> inputs, int fileBytes) {
+        this.id = draft.newSortedRunId();
         this.inputs = List.copyOf(inputs);
-        this.inputBytes = inputs.stream().mapToLong(Layer::sizeBytes).sum();
+        this.inputBytes = inputs.stream().mapToLong(SortedRun::sizeBytes).sum();
         this.isFull = inputs.size() == draft.mergeable().size();
-        this.dropsDeletes = inputs.size() == draft.layers().size();
+        this.dropsDeletes = inputs.size() == draft.sortedRuns().size();
         this.beganMicros = draft.nowMicros();
-        this.partBytes = partBytes;
-        versions = new MergedLayers(epoch, inputs, partBytes);
-        writer = new LayerWriter(epoch, id, partBytes, draft.level());
+        this.fileBytes = fileBytes;
+        versions = new MergingCursor(epoch, inputs, fileBytes);
+        writer = new SortedRunWriter(epoch, id, fileBytes, draft.level());
         for (DraftTable each : draft.tablesIn(inputs)) {
             TableHistory history = each.toHistory();
             if (history.retention().exceededBytes() == 0 || !history.pins().isEmpty()) {
@@ -74,11 +74,11 @@ final class Merge {
         }
     }
 
-    Layer.Id id() {
+    SortedRun.Id id() {
         return id;
     }
 
-    List<Layer> inputs() {
+    List<SortedRun> inputs() {
         return inputs;
     }
 
@@ -105,13 +105,13 @@ final class Merge {
     }
 
     /** Returns the merged layer once it is whole. */
-    @Nullable Layer step() throws IOException {
+    @Nullable SortedRun step() throws IOException {
         long readBytes = 0;
-        while (readBytes < (long) READ_FACTOR * partBytes) {
+        while (readBytes < (long) READ_FACTOR * fileBytes) {
             if (writer.isFull()) {
                 writer.flush();
             }
-            LayerCursor version = versions.next();
+            SortedRunCursor version = versions.next();
             if (version == null) {
                 endTable();
                 return writer.finish(beganMicros);
@@ -125,19 +125,23 @@ final class Merge {
         return null;
     }
 
-    private boolean take(LayerCursor version) {
+    private boolean take(SortedRunCursor version) {
         if (!version.key().equals(key)) {
             beginKey(version.key());
         }
-        if (thinning == null || !thinning.keeps(version.rank(), version.timestampMicros())) {
+        if (filter == null || !filter.keeps(version.rank(), version.timestampMicros())) {
             return false;
         }
-        if (held != null) {
-            writer.add(held.key(), held.rank(), held.timestampMicros(), Bytes.EMPTY);
-            held = null;
+        if (pendingDelete != null) {
+            writer.add(
+                    pendingDelete.key(),
+                    pendingDelete.rank(),
+                    pendingDelete.timestampMicros(),
+                    Bytes.EMPTY);
+            pendingDelete = null;
         }
-        if (dropsDeletes && version.isDelete() && thinning.hasAllBelow(version.rank())) {
-            held = new Delete(key, version.rank(), version.timestampMicros());
+        if (dropsDeletes && version.isDelete() && filter.hasAllBelow(version.rank())) {
+            pendingDelete = new Delete(key, version.rank(), version.timestampMicros());
             return false;
         }
         writer.add(version);
@@ -146,16 +150,16 @@ final class Merge {
 
     private void beginKey(Bytes next) {
         key = next;
-        held = null;
+        pendingDelete = null;
         if (key.compareTo(tableEnd) >= 0) {
             endTable();
-            table = LayerKey.table(key);
-            tableEnd = LayerKey.endOf(table, KeyRange.ALL);
+            table = SortedRunKey.table(key);
+            tableEnd = SortedRunKey.endOf(table, KeyRange.ALL);
             TableHistory history = tables.get(table);
-            thinning = history == null ? null : new Thinning(history, exactFrom);
+            filter = history == null ? null : new MergeFilter(history, exactFrom);
         }
-        if (thinning != null) {
-            thinning.beginKey(key);
+        if (filter != null) {
+            filter.beginKey(key);
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.stator.archive.compaction;
 
-import dev.stator.archive.manifest.Doubt;
+import dev.stator.archive.manifest.DamageGap;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.Layer;
+import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.Invariants;
 import java.io.IOException;
@@ -29,10 +29,10 @@ final class Merges {
     private static final int GROWTH_MIN = 4;
 
     /** With so many layers outside of merges, the smallest are merged whatever their sizes. */
-    private static final int IDLE_LAYERS_HIGH = 24;
+    private static final int IDLE_SORTED_RUNS_HIGH = 24;
 
     /** With so many, folds wait. */
-    private static final int IDLE_LAYERS_MAX = 40;
+    private static final int IDLE_SORTED_RUNS_MAX = 40;
 
     private static final int RUNNING_MAX = 3;
 
@@ -46,9 +46,9 @@ final class Merges {
     private static final long LASTING_BYTES = 1 << 30;
 
     private final Epoch epoch;
-    private final ArchivistOptions options;
-    private final Draft draft;
-    private final Trash trash;
+    private final ArchiverOptions options;
+    private final DraftManifest draft;
+    private final DeletionQueue deletions;
     private final SizeBound sizeBound;
 
     /** The last is the smallest, and the one that advances. */
@@ -59,35 +59,40 @@ final class Merges {
 
     private final ObjectCheck check;
 
-    Merges(Epoch epoch, ArchivistOptions options, Draft draft, Trash trash, ObjectCheck check) {
+    Merges(
+            Epoch epoch,
+            ArchiverOptions options,
+            DraftManifest draft,
+            DeletionQueue deletions,
+            ObjectCheck check) {
         this.epoch = epoch;
         this.options = options;
         this.draft = draft;
-        this.trash = trash;
+        this.deletions = deletions;
         this.check = check;
         this.sizeBound = new SizeBound(draft, options.sizeBoundBytes());
     }
 
-    boolean writes(Layer.Id layer) {
-        return running.stream().anyMatch(merge -> merge.id().equals(layer));
+    boolean writes(SortedRun.Id sortedRun) {
+        return running.stream().anyMatch(merge -> merge.id().equals(sortedRun));
     }
 
     /** Returns how many steps the merges get for each fold. */
-    int stepsPerFold() {
-        return 2 + idleLayers().size() / 2;
+    int stepsPerCompaction() {
+        return 2 + idleSortedRuns().size() / 2;
     }
 
-    boolean holdsFoldsUp() {
-        return idleLayers().size() >= IDLE_LAYERS_MAX;
+    boolean stallsCompaction() {
+        return idleSortedRuns().size() >= IDLE_SORTED_RUNS_MAX;
     }
 
     /** Returns the layers that no merge reads, the smallest first. */
-    private List<Layer> idleLayers() {
-        Set<Layer.Id> busy = new HashSet<>();
-        running.forEach(merge -> merge.inputs().forEach(layer -> busy.add(layer.id())));
+    private List<SortedRun> idleSortedRuns() {
+        Set<SortedRun.Id> busy = new HashSet<>();
+        running.forEach(merge -> merge.inputs().forEach(sortedRun -> busy.add(sortedRun.id())));
         return draft.mergeable().stream()
-                .filter(layer -> !busy.contains(layer.id()))
-                .sorted(Comparator.comparingLong(Layer::sizeBytes))
+                .filter(sortedRun -> !busy.contains(sortedRun.id()))
+                .sorted(Comparator.comparingLong(SortedRun::sizeBytes))
                 .toList();
     }
 
@@ -100,14 +105,14 @@ final class Merges {
         }
         Merge merge = running.getLast();
         try {
-            Layer merged = merge.step();
+            SortedRun merged = merge.step();
             if (merged != null) {
                 commit(merge, merged);
             }
         } catch (IOException e) {
             BadObject bad = BadObject.of(e);
             abort(merge);
-            if (!check.findsNews(bad.name())) {
+            if (!check.checkFailedFile(bad.name())) {
                 throw e;
             }
         }
@@ -118,18 +123,18 @@ final class Merges {
      * A merge passes over lost keys, so it must not go on when a part has been damaged or put back.
      */
     private boolean isOutdated(Merge merge) {
-        List<Layer> present = draft.mergeable();
+        List<SortedRun> present = draft.mergeable();
         return merge.inputs().stream()
                 .anyMatch(input ->
                         present.stream()
-                                .noneMatch(layer ->
-                                        layer.id().equals(input.id())
-                                                && layer.parts().equals(input.parts())));
+                                .noneMatch(sortedRun ->
+                                        sortedRun.id().equals(input.id())
+                                                && sortedRun.files().equals(input.files())));
     }
 
     private void abort(Merge merge) {
         running.remove(merge);
-        trash.add(merge.id());
+        deletions.add(merge.id());
         urgent = merge.equals(urgent) ? null : urgent;
     }
 
@@ -139,16 +144,16 @@ final class Merges {
             urgent = begin(epoch, draft.mergeable());
             return;
         }
-        List<Layer> idle = idleLayers();
+        List<SortedRun> idle = idleSortedRuns();
         boolean isFullDue = !idle.isEmpty() && isFullMergeDue();
         if (isFullDue && running.isEmpty()) {
             begin(epoch, idle);
-        } else if (running.isEmpty() && idle.stream().anyMatch(Layer::isDamaged)) {
-            begin(epoch, idle.stream().filter(Layer::isDamaged).limit(INPUTS_MAX).toList());
+        } else if (running.isEmpty() && idle.stream().anyMatch(SortedRun::isDamaged)) {
+            begin(epoch, idle.stream().filter(SortedRun::isDamaged).limit(INPUTS_MAX).toList());
         } else if (running.size() < RUNNING_MAX
-                && (!isFullDue || idle.size() >= IDLE_LAYERS_HIGH)) {
-            List<Layer> tier = tierOf(idle);
-            long sizeBytes = tier.stream().mapToLong(Layer::sizeBytes).sum();
+                && (!isFullDue || idle.size() >= IDLE_SORTED_RUNS_HIGH)) {
+            List<SortedRun> tier = tierOf(idle);
+            long sizeBytes = tier.stream().mapToLong(SortedRun::sizeBytes).sum();
             if (!tier.isEmpty()
                     && (running.isEmpty()
                             || sizeBytes * INTERRUPT_FACTOR <= running.getLast().inputBytes())) {
@@ -171,56 +176,59 @@ final class Merges {
     private boolean hasSharedBlocks() {
         return draft.level() >= FeatureLevel.MANIFESTS_2
                 && draft.mergeable().stream()
-                        .anyMatch(layer -> layer.parts().getFirst().tables().isEmpty());
+                        .anyMatch(sortedRun -> sortedRun.files().getFirst().tables().isEmpty());
     }
 
     /** Returns the smallest layers that are worth a merge, or none. Tiny ones count as equal. */
-    private List<Layer> tierOf(List<Layer> idle) {
-        long tinyBytes = options.partBytes() / INTERRUPT_FACTOR;
+    private List<SortedRun> tierOf(List<SortedRun> idle) {
+        long tinyBytes = options.fileBytes() / INTERRUPT_FACTOR;
         for (int end = INPUTS_MIN; end <= idle.size(); end++) {
-            List<Layer> tier = idle.subList(Math.max(0, end - INPUTS_MAX), end);
+            List<SortedRun> tier = idle.subList(Math.max(0, end - INPUTS_MAX), end);
             long sum =
-                    tier.stream().mapToLong(layer -> Math.max(tinyBytes, layer.sizeBytes())).sum();
+                    tier.stream()
+                            .mapToLong(sortedRun -> Math.max(tinyBytes, sortedRun.sizeBytes()))
+                            .sum();
             if (sum >= GROWTH_MIN * Math.max(tinyBytes, tier.getLast().sizeBytes())) {
                 return tier;
             }
         }
-        return idle.size() >= IDLE_LAYERS_HIGH ? idle.subList(0, INPUTS_MAX) : List.of();
+        return idle.size() >= IDLE_SORTED_RUNS_HIGH ? idle.subList(0, INPUTS_MAX) : List.of();
     }
 
-    private Merge begin(Epoch target, List<Layer> inputs) {
-        Merge merge = new Merge(target, draft, inputs, options.partBytes());
+    private Merge begin(Epoch target, List<SortedRun> inputs) {
+        Merge merge = new Merge(target, draft, inputs, options.fileBytes());
         running.add(merge);
         return merge;
     }
 
     private void checkReplaceable(Merge merge) {
-        Set<Layer.Id> inputs = merge.inputs().stream().map(Layer::id).collect(Collectors.toSet());
+        Set<SortedRun.Id> inputs =
+                merge.inputs().stream().map(SortedRun::id).collect(Collectors.toSet());
         for (DraftTable table : draft.tables()) {
-            for (Doubt doubt : table.doubts().all()) {
+            for (DamageGap gap : table.damageGaps().all()) {
                 Invariants.check(
-                        !inputs.contains(doubt.layer())
-                                || !DamagedParts.isNeeded(doubt, table.toHistory()),
+                        !inputs.contains(gap.sortedRun())
+                                || !DamagedRunFiles.isNeeded(gap, table.toHistory()),
                         "no pin or window needs the lost keys of a merged layer",
                         table.id(),
-                        doubt);
+                        gap);
             }
         }
     }
 
-    private void commit(Merge merge, Layer merged) {
+    private void commit(Merge merge, SortedRun merged) {
         checkReplaceable(merge);
         running.remove(merge);
-        for (Layer input : merge.inputs()) {
+        for (SortedRun input : merge.inputs()) {
             draft.remove(input.id());
-            trash.add(input.id(), urgent == null ? options.graceMicros() : 0);
+            deletions.add(input.id(), urgent == null ? options.graceMicros() : 0);
         }
         draft.put(merged);
         for (DraftTable table : draft.tablesIn(merge.inputs())) {
-            for (DraftChain chain : table.chains()) {
-                long exactFromLsn = merge.exactFrom().getOrDefault(chain.group(), 0L);
-                draft.changedIf(exactFromLsn > chain.exactFromLsn(), table);
-                chain.thinnedBelow(exactFromLsn);
+            for (DraftLog log : table.logs()) {
+                long exactFromLsn = merge.exactFrom().getOrDefault(log.group(), 0L);
+                draft.changedIf(exactFromLsn > log.exactFromLsn(), table);
+                log.versionsDroppedBelow(exactFromLsn);
             }
         }
         if (merge.isFull()) {

@@ -3,8 +3,8 @@ package dev.stator.archive.compaction;
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.Layer;
-import dev.stator.archive.sortedrun.PartCheck;
+import dev.stator.archive.sortedrun.RunFileCheck;
+import dev.stator.archive.sortedrun.SortedRun;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -37,154 +37,157 @@ final class ObjectCheck {
     private static final int REQUEST_BYTES = 10_000;
 
     /** Once a part has changed, a step reads so many, since each step then publishes a manifest. */
-    private static final int CHANGED_PARTS_MAX = 16;
+    private static final int CHANGED_FILES_MAX = 16;
 
     private final Epoch epoch;
-    private final Draft draft;
+    private final DraftManifest draft;
     private final long periodMicros;
 
-    private long demand;
-    private long demandServed;
+    private long request;
+    private long servedRequest;
 
     /** The layers that the demand still waits for. */
-    private final Set<Layer.Id> demanded = new HashSet<>();
+    private final Set<SortedRun.Id> requested = new HashSet<>();
 
-    private boolean isManifestDemanded;
+    private boolean isManifestRequested;
 
     /** The indexes of the parts that nobody is known to have read. The map is never iterated. */
-    private final Map<Layer.Id, BitSet> unread = new HashMap<>();
+    private final Map<SortedRun.Id, BitSet> unread = new HashMap<>();
 
     /** The layer that is being read, the index of its next part, and when that began. */
-    private Layer.@Nullable Id current;
+    private SortedRun.@Nullable Id current;
 
-    private int nextPart;
+    private int nextFile;
     private long beganMicros;
     private long lastReadMicros;
     private long pauseMicros;
 
     /** The damaged parts that the present round has not read again yet. */
-    private final Deque<PartIndex> rechecks = new ArrayDeque<>();
+    private final Deque<FileIndex> rechecks = new ArrayDeque<>();
 
     private long recheckedMicros;
     private long recheckPauseMicros;
 
-    private record PartIndex(Layer.Id layer, int index) {}
+    private record FileIndex(SortedRun.Id sortedRun, int index) {}
 
-    ObjectCheck(Epoch epoch, Draft draft, long periodMicros) {
+    ObjectCheck(Epoch epoch, DraftManifest draft, long periodMicros) {
         this.epoch = epoch;
         this.draft = draft;
         this.periodMicros = periodMicros;
-        for (Layer layer : draft.layers()) {
-            if (!layer.id().isReadBack()) {
-                unread.computeIfAbsent(layer.id(), _ -> new BitSet()).set(0, layer.parts().size());
+        for (SortedRun sortedRun : draft.sortedRuns()) {
+            if (!sortedRun.id().isReadBack()) {
+                unread.computeIfAbsent(sortedRun.id(), _ -> new BitSet())
+                        .set(0, sortedRun.files().size());
             }
         }
     }
 
     /** Returns whether the part at an index has been read since it was written. */
-    boolean wasRead(Layer layer, int index) {
-        BitSet parts = unread.get(layer.id());
-        return parts == null || !parts.get(index);
+    boolean wasRead(SortedRun sortedRun, int index) {
+        BitSet files = unread.get(sortedRun.id());
+        return files == null || !files.get(index);
     }
 
     boolean wereAllRead() {
-        return draft.layers().stream().noneMatch(layer -> unread.containsKey(layer.id()));
+        return draft.sortedRuns().stream()
+                .noneMatch(sortedRun -> unread.containsKey(sortedRun.id()));
     }
 
-    long demandServed() {
-        return demandServed;
+    long servedRequest() {
+        return servedRequest;
     }
 
-    void demand(long latest) {
-        if (latest != 0 && latest != demand) {
-            demand = latest;
-            isManifestDemanded = true;
-            demandLayers();
+    void request(long latest) {
+        if (latest != 0 && latest != request) {
+            request = latest;
+            isManifestRequested = true;
+            requestAll();
         }
     }
 
-    void demandLayers() {
-        draft.layers().forEach(layer -> demanded.add(layer.id()));
+    void requestAll() {
+        draft.sortedRuns().forEach(sortedRun -> requested.add(sortedRun.id()));
         current = null;
     }
 
     /** The merged layer may have parts that are older than the demand. */
     void merged(Merge merge) {
-        if (merge.inputs().stream().anyMatch(input -> demanded.contains(input.id()))) {
-            demanded.add(merge.id());
+        if (merge.inputs().stream().anyMatch(input -> requested.contains(input.id()))) {
+            requested.add(merge.id());
         }
     }
 
     /** Returns whether there was something to do. */
     boolean step() throws IOException {
-        if (isManifestDemanded) {
+        if (isManifestRequested) {
             var _ = checkManifest();
-            isManifestDemanded = false;
+            isManifestRequested = false;
             return true;
         }
         if (recheckNext()) {
             return true;
         }
-        demanded.removeIf(id -> draft.layer(id) == null);
-        if (demanded.isEmpty() && demandServed != demand) {
-            demandServed = demand;
+        requested.removeIf(id -> draft.sortedRun(id) == null);
+        if (requested.isEmpty() && servedRequest != request) {
+            servedRequest = request;
             return true;
         }
         long pausedMicros = draft.nowMicros() - lastReadMicros;
-        if (demanded.isEmpty() && pausedMicros >= 0 && pausedMicros < pauseMicros) {
+        if (requested.isEmpty() && pausedMicros >= 0 && pausedMicros < pauseMicros) {
             return false;
         }
-        Layer layer = current == null ? null : draft.layer(current);
-        if (layer == null) {
-            layer =
-                    draft.layers().stream()
+        SortedRun sortedRun = current == null ? null : draft.sortedRun(current);
+        if (sortedRun == null) {
+            sortedRun =
+                    draft.sortedRuns().stream()
                             .filter(this::isDue)
-                            .min(Comparator.comparingLong(Layer::checkedMicros))
+                            .min(Comparator.comparingLong(SortedRun::checkedMicros))
                             .orElse(null);
-            if (layer == null) {
+            if (sortedRun == null) {
                 return false;
             }
-            current = layer.id();
-            nextPart = 0;
+            current = sortedRun.id();
+            nextFile = 0;
             beganMicros = draft.nowMicros();
         }
-        checkNextPart(layer);
+        checkNextFile(sortedRun);
         return true;
     }
 
-    private boolean isDue(Layer layer) {
-        return demanded.isEmpty()
-                ? Math.abs(draft.nowMicros() - layer.checkedMicros()) >= periodMicros / 2
-                : demanded.contains(layer.id());
+    private boolean isDue(SortedRun sortedRun) {
+        return requested.isEmpty()
+                ? Math.abs(draft.nowMicros() - sortedRun.checkedMicros()) >= periodMicros / 2
+                : requested.contains(sortedRun.id());
     }
 
-    private void checkNextPart(Layer layer) throws IOException {
-        if (nextPart == layer.parts().size()) {
-            draft.put(layer.checkedAt(beganMicros));
-            demanded.remove(layer.id());
+    private void checkNextFile(SortedRun sortedRun) throws IOException {
+        if (nextFile == sortedRun.files().size()) {
+            draft.put(sortedRun.checkedAt(beganMicros));
+            requested.remove(sortedRun.id());
             current = null;
             return;
         }
-        Layer.Part part = layer.parts().get(nextPart);
-        int end = Math.min(layer.parts().size(), nextPart + CHANGED_PARTS_MAX);
+        SortedRun.RunFile file = sortedRun.files().get(nextFile);
+        int end = Math.min(sortedRun.files().size(), nextFile + CHANGED_FILES_MAX);
         do {
-            check(layer, nextPart);
-            nextPart++;
-        } while (draft.isChanged() && nextPart < end);
+            check(sortedRun, nextFile);
+            nextFile++;
+        } while (draft.isChanged() && nextFile < end);
         lastReadMicros = draft.nowMicros();
         double rate = Math.max(BYTES_PER_MICRO_MIN, 2.0 * draft.sizeBytes() / periodMicros);
-        pauseMicros = (long) (part.sizeBytes() / rate);
+        pauseMicros = (long) (file.sizeBytes() / rate);
     }
 
     /**
      * Checks the part of which a read has failed, and returns whether the draft has learned
      * something.
      */
-    boolean findsNews(String name) throws IOException {
-        for (Layer layer : List.copyOf(draft.layers())) {
-            for (int i = 0; i < layer.parts().size(); i++) {
-                if (name.startsWith(epoch.nameOf(layer.id(), layer.parts().get(i).number()))) {
-                    check(layer, i);
+    boolean checkFailedFile(String name) throws IOException {
+        for (SortedRun sortedRun : List.copyOf(draft.sortedRuns())) {
+            for (int i = 0; i < sortedRun.files().size(); i++) {
+                if (name.startsWith(
+                        epoch.nameOf(sortedRun.id(), sortedRun.files().get(i).number()))) {
+                    check(sortedRun, i);
                 }
             }
         }
@@ -192,19 +195,19 @@ final class ObjectCheck {
     }
 
     /** Reads the part at an index, and gives the draft what is wrong with it. */
-    void check(Layer layer, int index) throws IOException {
-        Optional<Damage> known = layer.parts().get(index).damage();
-        Optional<Damage> damage = PartCheck.damageOf(epoch, layer, index);
-        draft.checked(layer.id(), index, damage);
-        BitSet parts = unread.get(layer.id());
-        if (parts != null) {
-            parts.clear(index);
-            if (parts.isEmpty()) {
-                unread.remove(layer.id());
+    void check(SortedRun sortedRun, int index) throws IOException {
+        Optional<Damage> known = sortedRun.files().get(index).damage();
+        Optional<Damage> damage = RunFileCheck.damageOf(epoch, sortedRun, index);
+        draft.checked(sortedRun.id(), index, damage);
+        BitSet files = unread.get(sortedRun.id());
+        if (files != null) {
+            files.clear(index);
+            if (files.isEmpty()) {
+                unread.remove(sortedRun.id());
             }
         }
-        if (known.isEmpty() && damage.isPresent() && demanded.isEmpty()) {
-            draft.layers().forEach(other -> demanded.add(other.id()));
+        if (known.isEmpty() && damage.isPresent() && requested.isEmpty()) {
+            draft.sortedRuns().forEach(other -> requested.add(other.id()));
         }
     }
 
@@ -213,27 +216,27 @@ final class ObjectCheck {
                 && Math.abs(draft.nowMicros() - recheckedMicros) >= recheckPauseMicros) {
             recheckedMicros = draft.nowMicros();
             recheckPauseMicros = RECHECK_MICROS;
-            draft.layers().forEach(this::queueDamaged);
+            draft.sortedRuns().forEach(this::queueDamaged);
         }
-        PartIndex next = rechecks.poll();
-        Layer layer = next == null ? null : draft.layer(next.layer());
-        if (next != null && layer != null) {
+        FileIndex next = rechecks.poll();
+        SortedRun sortedRun = next == null ? null : draft.sortedRun(next.sortedRun());
+        if (next != null && sortedRun != null) {
             recheckedMicros = draft.nowMicros();
-            check(layer, next.index());
+            check(sortedRun, next.index());
         }
         return next != null;
     }
 
-    private void queueDamaged(Layer layer) {
-        for (int i = 0; i < layer.parts().size(); i++) {
-            Layer.Part part = layer.parts().get(i);
-            if (part.damage().isPresent()) {
-                rechecks.add(new PartIndex(layer.id(), i));
+    private void queueDamaged(SortedRun sortedRun) {
+        for (int i = 0; i < sortedRun.files().size(); i++) {
+            SortedRun.RunFile file = sortedRun.files().get(i);
+            if (file.damage().isPresent()) {
+                rechecks.add(new FileIndex(sortedRun.id(), i));
                 recheckPauseMicros +=
                         RECHECK_MICROS_PER_BYTE
-                                * (part.damage().get().isMissing()
+                                * (file.damage().get().isMissing()
                                         ? REQUEST_BYTES
-                                        : part.sizeBytes());
+                                        : file.sizeBytes());
             }
         }
     }
@@ -248,7 +251,7 @@ final class ObjectCheck {
             return true;
         } catch (IOException e) {
             BadObject bad = BadObject.of(e);
-            draft.found(bad.kind(), bad.detail(), false);
+            draft.addFinding(bad.kind(), bad.detail(), false);
             draft.sections().changedAll();
             draft.changed();
             return false;

@@ -8,7 +8,7 @@ import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Claim;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.State;
-import dev.stator.protocol.archive.ArchivedMoments.Reach;
+import dev.stator.protocol.archive.RestorableSpans.TableProgress;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,48 +27,48 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large manifest costs the sections that it stores, and is followed by a pause in proportion.
  * The tasks go on meanwhile, and the next manifest has all their changes. Only then does the {@link
- * Trash} delete what they replaced.
+ * DeletionQueue} delete what they replaced.
  */
 final class OpenEpoch {
     /** An idle epoch publishes too, so that its tables expire and others see that it lives. */
     private static final long IDLE_MICROS_MAX = TimeUnit.HOURS.toMicros(1);
 
     /** A reader may need all sections of a manifest, so they get so many times a layer's grace. */
-    private static final int PIECE_GRACES = 6;
+    private static final int CHUNK_GRACES = 6;
 
     /** The tasks take turns in this order. */
     private enum Task {
-        FOLD,
+        COMPACT,
         MERGE,
-        TRASH,
+        DELETE,
         CHECK,
         BACKUPS,
-        SWEEP
+        COLLECT_GARBAGE
     }
 
-    private record Proposal(Manifest manifest, Map<TableId, Reach> reaches) {}
+    private record Proposal(Manifest manifest, Map<TableId, TableProgress> progress) {}
 
-    private final ArchivistOptions options;
+    private final ArchiverOptions options;
     private final Manifests manifests;
-    private final Draft draft;
-    private final LogObjects logs;
-    private final Trash trash;
-    private final Fold fold;
+    private final DraftManifest draft;
+    private final LogObjects logObjects;
+    private final DeletionQueue deletions;
+    private final LogCompaction compaction;
     private final Merges merges;
     private final ObjectCheck check;
     private final BackupCheck backups;
-    private final EpochWatch watch;
-    private final Sweep sweep;
-    private final WantedBases wanted;
-    private final WaitingMarks waiting;
-    private final Attempts publishing = new Attempts();
-    private final Attempts surveying = new Attempts();
-    private final Map<Task, Attempts> attempts = new TreeMap<>();
+    private final EpochMonitor monitor;
+    private final GarbageCollector garbageCollector;
+    private final WantedFullCopies wanted;
+    private final PendingWatermarks waiting;
+    private final TaskRetry publishing = new TaskRetry();
+    private final TaskRetry surveying = new TaskRetry();
+    private final Map<Task, TaskRetry> retries = new TreeMap<>();
 
     /** The pieces of the manifests that are kept, the latest last. */
-    private final Deque<List<String>> pieces = new ArrayDeque<>();
+    private final Deque<List<String>> chunks = new ArrayDeque<>();
 
-    private Published published;
+    private PublishedManifest published;
 
     /** The manifest whose creation has no answer yet. */
     private @Nullable Proposal proposed;
@@ -82,33 +82,35 @@ final class OpenEpoch {
     private long checkServed;
     private long backupsServed;
 
-    private @Nullable ArchiveAssignment followed;
+    private @Nullable ArchiveAssignment applied;
     private final Deque<Task> turns = new ArrayDeque<>(List.of(Task.values()));
     private int mergeSteps;
     private boolean isOvertaken;
 
-    OpenEpoch(Epoch epoch, ArchivistOptions options, Manifest latest, Draft draft) {
+    OpenEpoch(Epoch epoch, ArchiverOptions options, Manifest latest, DraftManifest draft) {
         this.draft = draft;
         this.options = options;
         manifests = new Manifests(epoch);
-        published = new Published(latest, Map.of(), null);
-        pieces.add(manifests.piecesOf(latest));
-        logs = new LogObjects(epoch.cluster(), latest.folded());
-        watch = new EpochWatch(epoch, draft);
-        logs.shareWhile(() -> options.isShared() && watch.mayFold());
-        trash = new Trash(epoch, draft);
-        fold = new Fold(epoch, options, draft, logs, trash);
+        published = new PublishedManifest(latest, Map.of(), null);
+        chunks.add(manifests.chunksOf(latest));
+        logObjects = new LogObjects(epoch.cluster(), latest.compacted());
+        monitor = new EpochMonitor(epoch, draft);
+        logObjects.shareWhile(() -> options.isShared() && monitor.mayCompact());
+        deletions = new DeletionQueue(epoch, draft);
+        compaction = new LogCompaction(epoch, options, draft, logObjects, deletions);
         check = new ObjectCheck(epoch, draft, options.checkPeriodMicros());
         backups = new BackupCheck(epoch, draft, check);
-        merges = new Merges(epoch, options, draft, trash, check);
-        sweep = new Sweep(watch, draft, logs, trash, merges::writes);
-        waiting = new WaitingMarks(epoch, latest, draft);
-        wanted = new WantedBases(draft, logs, options.holeWaitMicros());
+        merges = new Merges(epoch, options, draft, deletions, check);
+        garbageCollector =
+                new GarbageCollector(monitor, draft, logObjects, deletions, merges::writes);
+        waiting = new PendingWatermarks(epoch, latest, draft);
+        wanted = new WantedFullCopies(draft, logObjects, options.holeWaitMicros());
         if (latest.head().number() != draft.number()
-                || latest.layers().stream().anyMatch(layer -> layer.checkedMicros() == 0)) {
+                || latest.sortedRuns().stream()
+                        .anyMatch(sortedRun -> sortedRun.checkedMicros() == 0)) {
             // A damaged manifest may have had layers deleted, and version 1 only marks damaged
             // ones.
-            check.demandLayers();
+            check.requestAll();
         }
     }
 
@@ -117,30 +119,31 @@ final class OpenEpoch {
         return isOvertaken;
     }
 
-    /** See {@link LogObjects#unfoldedMax}. */
-    long unfoldedMax() {
-        return logs.unfoldedMax();
+    /** See {@link LogObjects#uncompactedMax}. */
+    long uncompactedMax() {
+        return logObjects.uncompactedMax();
     }
 
     /** Returns whether there may be more to do at once. */
     boolean step(ArchiveAssignment assignment, long nowMicros, long passedMicros) {
         draft.tick(nowMicros, passedMicros);
         pausedMicros = pausedMicros < 0 ? 0 : pausedMicros + passedMicros;
-        if (!assignment.claim().isConfirmed() || published.isAheadOf(assignment.vouched())) {
+        if (!assignment.claim().isConfirmed()
+                || published.isAheadOf(assignment.confirmedUploads())) {
             return false;
         }
         if (!waiting.areTaken()) {
-            return publishing.run(this::takeWaitingMarks, nowMicros);
+            return publishing.run(this::takeWaitingWatermarks, nowMicros);
         }
 
         boolean haveHoldsChanged =
-                surveying.run(() -> watch.survey(published.summary().number() == 0), nowMicros);
-        if (haveHoldsChanged || !assignment.equals(followed)) {
-            followed = assignment;
-            draft.follow(assignment);
-            logs.vouch(assignment.vouched());
-            check.demand(assignment.checkDemand());
-            backups.demand(assignment.newBackups());
+                surveying.run(() -> monitor.survey(published.summary().number() == 0), nowMicros);
+        if (haveHoldsChanged || !assignment.equals(applied)) {
+            applied = assignment;
+            draft.apply(assignment);
+            logObjects.confirm(assignment.confirmedUploads());
+            check.request(assignment.checkRequest());
+            backups.request(assignment.newBackups());
         }
         boolean isDue = pausedMicros >= pauseMicros;
         boolean wasLarge = pauseMicros > 0;
@@ -167,7 +170,7 @@ final class OpenEpoch {
         return hasWorked;
     }
 
-    private boolean takeWaitingMarks() throws IOException {
+    private boolean takeWaitingWatermarks() throws IOException {
         waiting.step();
         return true;
     }
@@ -177,9 +180,9 @@ final class OpenEpoch {
         for (int tried = 0; tried < turns.size() && !draft.isChanged(); tried++) {
             Task task = turns.element();
             boolean hasWorked =
-                    attempts.computeIfAbsent(task, _ -> new Attempts())
+                    retries.computeIfAbsent(task, _ -> new TaskRetry())
                             .run(() -> run(task), nowMicros);
-            if (task != Task.MERGE || !hasWorked || ++mergeSteps >= merges.stepsPerFold()) {
+            if (task != Task.MERGE || !hasWorked || ++mergeSteps >= merges.stepsPerCompaction()) {
                 mergeSteps = 0;
                 turns.add(turns.remove());
             }
@@ -192,12 +195,12 @@ final class OpenEpoch {
 
     private boolean run(Task task) throws IOException {
         return switch (task) {
-            case FOLD -> !merges.holdsFoldsUp() && fold.step();
+            case COMPACT -> !merges.stallsCompaction() && compaction.step();
             case MERGE -> merges.step();
-            case TRASH -> trash.step();
+            case DELETE -> deletions.step();
             case CHECK -> check.step();
             case BACKUPS -> backups.step();
-            case SWEEP -> sweep.step();
+            case COLLECT_GARBAGE -> garbageCollector.step();
         };
     }
 
@@ -205,25 +208,25 @@ final class OpenEpoch {
     private boolean publish(boolean pauses) throws IOException {
         while (proposed != null || !draft.isPublished()) {
             if (proposed == null) {
-                fold.store();
+                compaction.store();
                 if (pauses) {
                     draft.postpone();
                     return true;
                 }
-                Manifest next = draft.finish(logs.folded());
-                proposed = new Proposal(next, draft.reaches(next));
+                Manifest next = draft.finish(logObjects.compacted());
+                proposed = new Proposal(next, draft.progress(next));
             }
             if (!manifests.publish(proposed.manifest())) {
                 isOvertaken = true;
                 return false;
             }
-            published = new Published(proposed.manifest(), proposed.reaches(), published);
+            published = new PublishedManifest(proposed.manifest(), proposed.progress(), published);
             pauseMicros = options.pauseMicrosAfter(proposed.manifest());
             discardBefore(proposed.manifest());
             proposed = null;
         }
-        trash.release();
-        checkServed = check.demandServed();
+        deletions.release();
+        checkServed = check.servedRequest();
         backupsServed = backups.served();
         return true;
     }
@@ -232,21 +235,21 @@ final class OpenEpoch {
     private void discardBefore(Manifest latest) {
         long replaced = latest.head().number() - Manifests.KEPT;
         if (replaced > 0) {
-            trash.add(manifests.nameOf(replaced));
+            deletions.add(manifests.nameOf(replaced));
         }
-        pieces.add(manifests.piecesOf(latest));
-        List<String> old = pieces.size() > Manifests.KEPT ? pieces.remove() : List.of();
-        Set<String> kept = pieces.stream().flatMap(List::stream).collect(Collectors.toSet());
-        trash.keepPieces(kept);
+        chunks.add(manifests.chunksOf(latest));
+        List<String> old = chunks.size() > Manifests.KEPT ? chunks.remove() : List.of();
+        Set<String> kept = chunks.stream().flatMap(List::stream).collect(Collectors.toSet());
+        deletions.keepChunks(kept);
         old.stream()
                 .filter(prefix -> !kept.contains(prefix))
-                .forEach(prefix -> trash.addAll(prefix, PIECE_GRACES * options.graceMicros()));
+                .forEach(prefix -> deletions.addAll(prefix, CHUNK_GRACES * options.graceMicros()));
     }
 
     ArchiveStatus status(Claim claim) {
         String error =
-                Stream.concat(Stream.of(publishing, surveying), attempts.values().stream())
-                        .map(Attempts::error)
+                Stream.concat(Stream.of(publishing, surveying), retries.values().stream())
+                        .map(TaskRetry::error)
                         .filter(text -> !text.isEmpty())
                         .findFirst()
                         .orElse("");
@@ -261,6 +264,6 @@ final class OpenEpoch {
                 wanted.groups(),
                 new ArchiveStatus.Check(
                         check.wereAllRead() ? published.checkedMillis() : 0, checkServed),
-                published.moments().withIsFull(draft.isFull()).withBackupsChecked(backupsServed));
+                published.spans().withIsFull(draft.isFull()).withBackupsChecked(backupsServed));
     }
 }

@@ -15,7 +15,7 @@ final class SizeBound {
     /** What each round leaves of a window. */
     private static final List<Double> SHARES = List.of(0.5, 0.125, 0.0);
 
-    private final Draft draft;
+    private final DraftManifest draft;
     private final long boundBytes;
 
     /** How many shares have been tried since the layers were small enough. */
@@ -29,7 +29,7 @@ final class SizeBound {
     /** How many pins there were then. With fewer, a merge may drop more. */
     private int toleratedPins;
 
-    SizeBound(Draft draft, long boundBytes) {
+    SizeBound(DraftManifest draft, long boundBytes) {
         this.draft = draft;
         this.boundBytes = boundBytes;
     }
@@ -40,7 +40,7 @@ final class SizeBound {
             toleratedBytes = 0;
         }
         if (draft.sizeBytes() <= boundBytes / 2) {
-            draft.full(false);
+            draft.setFull(false);
         }
         if (!isMergeDue
                 && boundBytes > 0
@@ -73,7 +73,7 @@ final class SizeBound {
             shrink(sizeBytes, excessBytes, keptBytes);
         }
         if (!isMergeDue) {
-            draft.full(
+            draft.setFull(
                     boundBytes > 0
                             && sizeBytes > boundBytes / 2
                             && (wasDue || draft.isFull())
@@ -98,7 +98,7 @@ final class SizeBound {
     private boolean giveUp(double excessWeight, Map<TableId, Long> weights) {
         List<DraftTable> candidates =
                 draft.tables().stream()
-                        .filter(table -> weights.containsKey(table.id()) && !table.isGivenUp())
+                        .filter(table -> weights.containsKey(table.id()) && !table.isOversized())
                         .filter(table -> !table.isPinned() && !table.id().equals(TableId.NONE))
                         .sorted(
                                 Comparator.comparing((DraftTable table) -> !table.hasEnded())
@@ -124,16 +124,16 @@ final class SizeBound {
         List<DraftTable> pinned =
                 draft.tables().stream()
                         .filter(table ->
-                                table.isPinned() && !table.isGivenUp() && table.hasWholePins())
+                                table.isPinned() && !table.isOversized() && table.hasReachedPins())
                         .toList();
         pinned.forEach(this::giveUp);
         return !pinned.isEmpty();
     }
 
     private void giveUp(DraftTable table) {
-        table.giveUp(boundBytes);
+        table.markOversized(boundBytes);
         draft.changed(table);
-        draft.found(
+        draft.addFinding(
                 Kind.TOO_LARGE,
                 "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored%s"
                         .formatted(

@@ -35,10 +35,10 @@ public final class UnreadableObjects implements ObjectStore {
     private final Epoch epoch;
     private final ObjectStore store;
     private final LongSupplier clockMicros;
-    private final SequencedMap<Place, Failure> failures = new LinkedHashMap<>();
+    private final SequencedMap<ReadPosition, Failure> failures = new LinkedHashMap<>();
 
     /** A bad sector fails only the reads that touch it. */
-    private record Place(String name, long offset) {}
+    private record ReadPosition(String name, long offset) {}
 
     private record Failure(int strikes, long lastMicros) {}
 
@@ -54,18 +54,18 @@ public final class UnreadableObjects implements ObjectStore {
 
     @Override
     public byte[] read(String name) throws IOException {
-        return watch(new Place(name, WHOLE), () -> store.read(name));
+        return monitor(new ReadPosition(name, WHOLE), () -> store.read(name));
     }
 
     @Override
     public byte[] read(String name, long offset, int length) throws IOException {
-        return watch(new Place(name, offset), () -> store.read(name, offset, length));
+        return monitor(new ReadPosition(name, offset), () -> store.read(name, offset, length));
     }
 
-    private byte[] watch(Place place, Read read) throws IOException {
+    private byte[] monitor(ReadPosition position, Read read) throws IOException {
         try {
             byte[] bytes = read.run();
-            failures.remove(place);
+            failures.remove(position);
             return bytes;
         } catch (MissingObjectException
                 | DamagedObjectException
@@ -73,12 +73,12 @@ public final class UnreadableObjects implements ObjectStore {
                 | InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
-            if (isOwn(place.name()) && strike(place) >= STRIKES_MAX) {
+            if (isOwn(position.name()) && strike(position) >= STRIKES_MAX) {
                 // The caller reads the whole object next, which need not wait as long again.
                 failures.putLast(
-                        new Place(place.name(), WHOLE),
+                        new ReadPosition(position.name(), WHOLE),
                         new Failure(STRIKES_MAX, clockMicros.getAsLong()));
-                throw damage(place.name(), e);
+                throw damage(position.name(), e);
             }
             throw e;
         }
@@ -103,14 +103,14 @@ public final class UnreadableObjects implements ObjectStore {
     }
 
     /** Notes a failure, and returns the strikes in a row. */
-    private int strike(Place place) {
+    private int strike(ReadPosition position) {
         long nowMicros = clockMicros.getAsLong();
-        Failure last = failures.get(place);
+        Failure last = failures.get(position);
         if (last != null && Math.abs(nowMicros - last.lastMicros()) < STRIKE_MICROS) {
             return last.strikes();
         }
-        int strikes = last != null && readsOtherThan(place.name()) ? last.strikes() + 1 : 0;
-        failures.putLast(place, new Failure(strikes, nowMicros));
+        int strikes = last != null && readsOtherThan(position.name()) ? last.strikes() + 1 : 0;
+        failures.putLast(position, new Failure(strikes, nowMicros));
         while (failures.size() > FAILURES_MAX) {
             failures.pollFirstEntry();
         }

@@ -1,11 +1,11 @@
 package dev.stator.archive.compaction;
 
-import dev.stator.archive.sortedrun.Layer;
-import dev.stator.archive.sortedrun.LayerKey;
-import dev.stator.archive.sortedrun.LayerWriter;
+import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.archive.sortedrun.SortedRunKey;
+import dev.stator.archive.sortedrun.SortedRunWriter;
 import dev.stator.model.Bytes;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +28,10 @@ final class VersionBuffer {
     }
 
     /** Of two versions of one key in the list, the later one counts. */
-    void add(TableId table, long rank, List<Version> versions) {
+    void add(TableId table, long rank, List<ItemVersion> versions) {
         for (int i = versions.size() - 1; i >= 0; i--) {
-            Version version = versions.get(i);
-            Bytes key = LayerKey.of(table, version.key());
+            ItemVersion version = versions.get(i);
+            Bytes key = SortedRunKey.of(table, version.key());
             Bytes item = Objects.requireNonNullElse(version.item(), Bytes.EMPTY);
             rows.add(
                     new Row(
@@ -46,7 +46,7 @@ final class VersionBuffer {
     }
 
     /** Empties the buffer if it succeeds. A repeated call writes the same bytes. */
-    Layer writeTo(LayerWriter writer, long nowMicros) throws IOException {
+    SortedRun writeTo(SortedRunWriter writer, long nowMicros) throws IOException {
         rows.sort(VersionBuffer::compare);
         Row last = null;
         for (Row row : rows) {
@@ -58,10 +58,10 @@ final class VersionBuffer {
             }
             last = row;
         }
-        Layer layer = writer.finish(nowMicros);
+        SortedRun sortedRun = writer.finish(nowMicros);
         rows = new ArrayList<>();
         sizeBytes = 0;
-        return layer;
+        return sortedRun;
     }
 
     private static int compare(Row a, Row b) {

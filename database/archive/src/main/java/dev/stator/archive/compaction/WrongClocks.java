@@ -1,19 +1,19 @@
 package dev.stator.archive.compaction;
 
-import static dev.stator.protocol.format.Dating.AHEAD_BEFORE_MICROS;
-import static dev.stator.protocol.format.Dating.SET_BACK_MICROS_MAX;
-import static dev.stator.protocol.format.Dating.SHORT_JUMP_MICROS;
-import static dev.stator.protocol.format.Dating.TOLERANCE_MICROS;
+import static dev.stator.protocol.format.TimeRecord.AHEAD_BEFORE_MICROS;
+import static dev.stator.protocol.format.TimeRecord.SET_BACK_MICROS_MAX;
+import static dev.stator.protocol.format.TimeRecord.SHORT_JUMP_MICROS;
+import static dev.stator.protocol.format.TimeRecord.TOLERANCE_MICROS;
 
-import dev.stator.archive.manifest.Chain;
+import dev.stator.archive.manifest.ArchivedLog;
 import dev.stator.archive.manifest.Clocks.Reading;
 import dev.stator.archive.manifest.Clocks.Refusal;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.Invariants;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -42,15 +42,15 @@ final class WrongClocks {
     private static final long AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     /** An older mark says nothing about its leader's present clock. */
-    private static final long MARK_AGE_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
+    private static final long WATERMARK_AGE_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
 
     /** A new group lacks what so many of its table's groups know, the oldest. */
     private static final int SIBLINGS_MAX = 64;
 
-    private final Draft draft;
+    private final DraftManifest draft;
     private long confirmedMicros;
 
-    WrongClocks(Draft draft) {
+    WrongClocks(DraftManifest draft) {
         this.draft = draft;
     }
 
@@ -64,21 +64,21 @@ final class WrongClocks {
     /**
      * Returns a new entry's versions. They lie above the settled time, so they change no moment.
      */
-    List<Version> take(DraftTable table, DraftChain chain, ArchiveRecord.Entry entry) {
-        takeDoubt(table, chain, entry);
+    List<ItemVersion> take(DraftTable table, DraftLog log, ArchiveRecord.Entry entry) {
+        takeUncertainty(table, log, entry);
         long created = table.createdMicros() - 2 * TOLERANCE_MICROS;
         if (created <= draft.nowMicros()
-                && chain.clock().refusals.isEmpty()
+                && log.clock().refusals.isEmpty()
                 && entry.versions().stream().anyMatch(each -> each.timestampMicros() < created)) {
-            chain.add(new Chain.Mark(entry.lsn() - 1, created));
+            log.add(new ArchivedLog.Watermark(entry.lsn() - 1, created));
         }
-        long first = chain.settledMicros(entry.lsn() - 1) + 1;
+        long first = log.closedMicros(entry.lsn() - 1) + 1;
         long oldest = first;
-        for (Version version : entry.versions()) {
+        for (ItemVersion version : entry.versions()) {
             oldest = Math.min(oldest, version.timestampMicros());
-            stamped(
+            noteTimestamp(
                     table,
-                    chain,
+                    log,
                     new Reading(entry.lsn(), Math.max(first, version.timestampMicros())));
         }
         if (oldest == first) {
@@ -86,7 +86,7 @@ final class WrongClocks {
         }
         refuse(
                 table,
-                chain,
+                log,
                 entry.lsn(),
                 new Gap(first - oldest <= SET_BACK_MICROS_MAX ? oldest : first, Gap.OPEN));
         return entry.versions().stream()
@@ -94,13 +94,13 @@ final class WrongClocks {
                 .toList();
     }
 
-    void take(DraftTable table, DraftChain chain, ArchiveRecord.BaseEnd base) {
-        stamped(table, chain, new Reading(base.lsn(), base.validFromMicros()));
+    void take(DraftTable table, DraftLog log, ArchiveRecord.FullCopyEnd fullCopy) {
+        noteTimestamp(table, log, new Reading(fullCopy.lsn(), fullCopy.validFromMicros()));
     }
 
-    private void stamped(DraftTable table, DraftChain chain, Reading change) {
-        GroupClock clock = chain.clock();
-        table.stamped(change.micros());
+    private void noteTimestamp(DraftTable table, DraftLog log, Reading change) {
+        GroupClock clock = log.clock();
+        table.noteTimestamp(change.micros());
         if (change.micros()
                 >= Math.min(clock.highest.micros(), draft.nowMicros() + TOLERANCE_MICROS)) {
             clock.highest =
@@ -110,23 +110,23 @@ final class WrongClocks {
         }
     }
 
-    private void takeDoubt(DraftTable table, DraftChain chain, ArchiveRecord record) {
-        Dating.Doubt doubt = record.dating().doubt();
-        long from = doubt.fromMicros();
-        if (doubt.isSkipped()) {
+    private void takeUncertainty(DraftTable table, DraftLog log, ArchiveRecord record) {
+        TimeRecord.UncertainInterval uncertainty = record.timeRecord().uncertainty();
+        long from = uncertainty.fromMicros();
+        if (uncertainty.isSkipped()) {
             // Only the marks before an entry show which times the group had lived through by then.
-            long settled =
-                    chain.settledMicros(
-                            record.lsn() - (record instanceof ArchiveRecord.Mark ? 0 : 1));
+            long closedMicros =
+                    log.closedMicros(
+                            record.lsn() - (record instanceof ArchiveRecord.Watermark ? 0 : 1));
             from =
                     Math.max(
                             from,
-                            settled > 0
-                                    ? settled + 1
-                                    : table.settledTimesOfFirst(SIBLINGS_MAX).min().orElse(0)
+                            closedMicros > 0
+                                    ? closedMicros + 1
+                                    : table.closedTimestampsOfFirst(SIBLINGS_MAX).min().orElse(0)
                                             - AHEAD_BEFORE_MICROS);
         }
-        refuse(table, chain, record.lsn(), new Gap(from, doubt.toMicros()));
+        refuse(table, log, record.lsn(), new Gap(from, uncertainty.toMicros()));
     }
 
     // ---- Marks
@@ -135,96 +135,99 @@ final class WrongClocks {
      * Returns whether a mark only prolongs a span that has all changes of its group, with a clock
      * that goes on.
      */
-    boolean isRoutine(DraftChain chain, ArchiveRecord.Mark mark) {
-        Reading last = chain.clock().mark();
-        return chain.hasSpan()
-                && !chain.hasHole()
-                && mark.lsn() == chain.reachedLsn()
-                && mark.lsn() == last.lsn()
-                && mark.demand() != ArchiveRecord.Mark.LAST
-                && mark.dating().doubt().isEmpty()
-                && !isAhead(mark.settledMicros())
-                && chain.settledMicros(mark.lsn()) >= chain.clock().highest.micros()
+    boolean isRoutine(DraftLog log, ArchiveRecord.Watermark watermark) {
+        Reading last = log.clock().watermark();
+        return log.hasSpan()
+                && !log.hasHole()
+                && watermark.lsn() == log.reachedLsn()
+                && watermark.lsn() == last.lsn()
+                && watermark.uploadRequest() != ArchiveRecord.Watermark.LAST
+                && watermark.timeRecord().uncertainty().isEmpty()
+                && !isAhead(watermark.closedMicros())
+                && log.closedMicros(watermark.lsn()) >= log.clock().highest.micros()
                 && last.micros() != 0
-                && last.micros() <= clockOf(mark)
-                && !chain.clock().refusesAny(new Gap(last.micros() + 1, Gap.OPEN));
+                && last.micros() <= clockOf(watermark)
+                && !log.clock().refusesAny(new Gap(last.micros() + 1, Gap.OPEN));
     }
 
     /** This clock stands in for that of a leader that does not tell its own. */
-    private long clockOf(ArchiveRecord.Mark mark) {
-        return mark.dating().isPresent() || draft.isLast() || !isFresh(mark.settledMicros())
-                ? mark.dating().micros()
+    private long clockOf(ArchiveRecord.Watermark watermark) {
+        return watermark.timeRecord().isPresent()
+                        || draft.isLast()
+                        || !isFresh(watermark.closedMicros())
+                ? watermark.timeRecord().micros()
                 : draft.nowMicros();
     }
 
     /** Takes a mark, unless this clock or a later mark shows that it is ahead. */
-    void take(DraftTable table, DraftChain chain, ArchiveRecord.Mark mark) {
-        GroupClock clock = chain.clock();
-        boolean isLatest = mark.lsn() >= clock.mark().lsn();
-        if (mark.settledMicros()
-                > (isLatest ? draft.nowMicros() : clock.mark().micros()) + AHEAD_MICROS_MAX) {
+    void take(DraftTable table, DraftLog log, ArchiveRecord.Watermark watermark) {
+        GroupClock clock = log.clock();
+        boolean isLatest = watermark.lsn() >= clock.watermark().lsn();
+        if (watermark.closedMicros()
+                > (isLatest ? draft.nowMicros() : clock.watermark().micros()) + AHEAD_MICROS_MAX) {
             return;
         }
-        takeDoubt(table, chain, mark);
-        long micros = clockOf(mark);
+        takeUncertainty(table, log, watermark);
+        long micros = clockOf(watermark);
         if (isLatest && micros != 0) {
-            clock.mark(new Reading(mark.lsn(), micros));
-            clock.settledMicros = mark.settledMicros();
-            review(table, chain);
+            clock.watermark(new Reading(watermark.lsn(), micros));
+            clock.closedMicros = watermark.closedMicros();
+            review(table, log);
         }
-        chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
+        log.add(new ArchivedLog.Watermark(watermark.lsn(), watermark.closedMicros()));
     }
 
     /** Takes only the doubt of a mark out of turn, whose clock would seem to have gone back. */
-    void takeLate(ArchiveRecord.Mark mark) {
-        DraftTable table = draft.table(mark.table());
-        if (table != null && !mark.dating().doubt().isEmpty()) {
-            takeDoubt(table, table.chain(mark.group()), mark);
+    void takeLate(ArchiveRecord.Watermark watermark) {
+        DraftTable table = draft.table(watermark.table());
+        if (table != null && !watermark.timeRecord().uncertainty().isEmpty()) {
+            takeUncertainty(table, table.log(watermark.group()), watermark);
         }
     }
 
     /** Runs before a manifest stores a table. An entry may have come after its mark. */
     void finish(DraftTable table) {
-        table.chains().forEach(chain -> review(table, chain));
+        table.logs().forEach(log -> review(table, log));
     }
 
     /** Holds the times of a group's log against this node's clock, and against its last mark. */
-    private void review(DraftTable table, DraftChain chain) {
-        GroupClock clock = chain.clock();
-        Reading mark = clock.mark();
-        long settled = chain.settledMicros(Long.MAX_VALUE);
-        if (!isAhead(settled)
+    private void review(DraftTable table, DraftLog log) {
+        GroupClock clock = log.clock();
+        Reading watermark = clock.watermark();
+        long closedMicros = log.closedMicros(Long.MAX_VALUE);
+        if (!isAhead(closedMicros)
                 && clock.refusals.isEmpty()
-                && clock.highest.micros() <= mark.micros()) {
+                && clock.highest.micros() <= watermark.micros()) {
             return;
         }
-        if (!isAhead(settled)) {
-            draft.changedIf(clock.giveBackPast(settled - SET_BACK_MICROS_MAX), table);
+        if (!isAhead(closedMicros)) {
+            draft.changedIf(clock.allowTimesBefore(closedMicros - SET_BACK_MICROS_MAX), table);
         } else if (!table.hasEnded()) {
-            reviewSetBack(table, chain, settled);
+            reviewSetBack(table, log, closedMicros);
         }
-        if (mark.micros() == 0 || !chain.hasSpan()) {
+        if (watermark.micros() == 0 || !log.hasSpan()) {
             return;
         }
-        settled = chain.settledMicros(Math.min(mark.lsn(), chain.reachedLsn()));
-        long spanMicros = Objects.requireNonNull(chain.span()).fromMicros();
-        boolean isBefore = clock.highest.lsn() <= mark.lsn();
+        closedMicros = log.closedMicros(Math.min(watermark.lsn(), log.reachedLsn()));
+        long spanMicros = Objects.requireNonNull(log.span()).fromMicros();
+        boolean isBefore = clock.highest.lsn() <= watermark.lsn();
         if (isBefore
-                && clock.highest.micros() > Math.max(mark.micros() + TOLERANCE_MICROS, spanMicros)
-                && settled - mark.micros() <= SET_BACK_MICROS_MAX) {
-            long from = Math.min(mark.micros(), Math.max(settled + 1, spanMicros));
-            from -= isRecorded(table, chain, mark.micros()) ? 0 : AHEAD_BEFORE_MICROS;
+                && clock.highest.micros()
+                        > Math.max(watermark.micros() + TOLERANCE_MICROS, spanMicros)
+                && closedMicros - watermark.micros() <= SET_BACK_MICROS_MAX) {
+            long from = Math.min(watermark.micros(), Math.max(closedMicros + 1, spanMicros));
+            from -= isRecorded(table, log, watermark.micros()) ? 0 : AHEAD_BEFORE_MICROS;
             refuse(
                     table,
-                    chain,
+                    log,
                     clock.highest.lsn(),
                     new Gap(Math.max(0, from), clock.highest.micros()));
         }
-        if (mark.lsn() <= chain.reachedLsn()
-                && settled <= mark.micros()
-                && !isAhead(mark.micros())
-                && (draft.isLast() || isFresh(mark.micros()))) {
-            endGaps(table, chain, isBefore);
+        if (watermark.lsn() <= log.reachedLsn()
+                && closedMicros <= watermark.micros()
+                && !isAhead(watermark.micros())
+                && (draft.isLast() || isFresh(watermark.micros()))) {
+            endGaps(table, log, isBefore);
         }
     }
 
@@ -233,58 +236,58 @@ final class WrongClocks {
      * They come back if the clock leaves the past as suddenly, and stay refused if it runs through
      * it.
      */
-    private void reviewSetBack(DraftTable table, DraftChain chain, long settled) {
-        GroupClock clock = chain.clock();
-        Reading mark = clock.mark();
+    private void reviewSetBack(DraftTable table, DraftLog log, long closedMicros) {
+        GroupClock clock = log.clock();
+        Reading watermark = clock.watermark();
         // Nobody can confirm the clock of a lost cluster, whose last writes would be out of reach.
         boolean isConfirmed =
                 draft.isLast()
                         || (confirmedMicros != 0
-                                && mark.micros() >= confirmedMicros - TOLERANCE_MICROS
-                                && draft.nowMicros() - confirmedMicros < MARK_AGE_MICROS_MAX);
-        boolean turnsBack =
+                                && watermark.micros() >= confirmedMicros - TOLERANCE_MICROS
+                                && draft.nowMicros() - confirmedMicros < WATERMARK_AGE_MICROS_MAX);
+        boolean rewinds =
                 isConfirmed
-                        && mark.micros() != 0
-                        && mark.micros() < settled
-                        && !isAhead(mark.micros())
-                        && mark.lsn() <= chain.reachedLsn()
-                        && chain.hasSpan();
-        if (draft.isLast() && !turnsBack) {
+                        && watermark.micros() != 0
+                        && watermark.micros() < closedMicros
+                        && !isAhead(watermark.micros())
+                        && watermark.lsn() <= log.reachedLsn()
+                        && log.hasSpan();
+        if (draft.isLast() && !rewinds) {
             return;
         }
-        long micros = turnsBack ? Math.min(mark.micros(), draft.nowMicros()) : draft.nowMicros();
-        boolean isLong = settled - micros > SET_BACK_MICROS_MAX;
+        long micros = rewinds ? Math.min(watermark.micros(), draft.nowMicros()) : draft.nowMicros();
+        boolean isLong = closedMicros - micros > SET_BACK_MICROS_MAX;
 
         boolean isKnown =
                 (isLong && clock.refusesAny(new Gap(micros, micros)))
-                        || isRecorded(table, chain, micros);
+                        || isRecorded(table, log, micros);
         long from = isKnown ? micros : isLong ? 0 : Math.max(0, micros - AHEAD_BEFORE_MICROS);
-        refuse(table, chain, mark.lsn(), new Gap(from, Gap.OPEN));
-        if (turnsBack || !isLong) {
-            clock.splitOpenGaps(turnsBack ? micros : settled);
+        refuse(table, log, watermark.lsn(), new Gap(from, Gap.OPEN));
+        if (rewinds || !isLong) {
+            clock.splitOpenGaps(rewinds ? micros : closedMicros);
         }
-        if (turnsBack) {
+        if (rewinds) {
             Invariants.check(
                     clock.refusesAny(new Gap(micros, micros)),
                     "a settled time is taken back only where it is refused",
-                    chain.group(),
+                    log.group(),
                     micros);
-            table.turnBack(chain, micros, draft.nowMicros());
+            table.rewindWatermarks(log, micros, draft.nowMicros());
         }
     }
 
-    private void endGaps(DraftTable table, DraftChain chain, boolean isBefore) {
-        GroupClock clock = chain.clock();
-        Reading mark = clock.mark();
+    private void endGaps(DraftTable table, DraftLog log, boolean isBefore) {
+        GroupClock clock = log.clock();
+        Reading watermark = clock.watermark();
         long marginMicros = AHEAD_MICROS_MAX + TOLERANCE_MICROS;
         if (isBefore
-                && clock.highest.micros() > mark.micros() + marginMicros
-                && draft.level() >= FeatureLevel.DATINGS) {
-            table.correct(chain, mark, mark.micros() + marginMicros);
+                && clock.highest.micros() > watermark.micros() + marginMicros
+                && draft.level() >= FeatureLevel.TIME_RECORDS) {
+            table.correct(log, watermark, watermark.micros() + marginMicros);
             draft.changed(table);
         }
-        long whole = Math.max(mark.micros(), clock.highest.micros());
-        clock.endGaps(new Reading(mark.lsn(), whole), whole + marginMicros);
+        long visibleMicros = Math.max(watermark.micros(), clock.highest.micros());
+        clock.endGaps(new Reading(watermark.lsn(), visibleMicros), visibleMicros + marginMicros);
     }
 
     private boolean isAhead(long micros) {
@@ -292,34 +295,34 @@ final class WrongClocks {
     }
 
     private boolean isFresh(long micros) {
-        return micros >= draft.nowMicros() - MARK_AGE_MICROS_MAX;
+        return micros >= draft.nowMicros() - WATERMARK_AGE_MICROS_MAX;
     }
 
     // ---- Gaps
 
-    void refuse(DraftTable table, DraftChain chain, long lsn, Gap gap) {
+    void refuse(DraftTable table, DraftLog log, long lsn, Gap gap) {
         if (GroupClock.lengthOf(gap) <= 0) {
             return;
         }
         draft.changed(table);
-        if (!isRefused(table, chain, newsOf(gap))) {
+        if (!isRefused(table, log, reportableRangeOf(gap))) {
             Object from =
                     gap.fromMicros() == 0
                             ? "its start"
                             : Instant.EPOCH.plus(gap.fromMicros(), ChronoUnit.MICROS);
-            draft.found(
+            draft.addFinding(
                     Kind.LATE_WRITE,
-                    chain,
+                    log,
                     lsn,
                     "a wall clock was wrong, so the recovery window has a gap from %s. If the gap does not end although the clocks are right, run 'stator admin confirm-clock'"
                             .formatted(from));
         }
-        table.sparePinsIn(gap);
-        chain.clock().refuse(new Refusal(lsn, gap));
+        table.exemptPinsIn(gap);
+        log.clock().refuse(new Refusal(lsn, gap));
     }
 
     /** Even beside another, a gap is news if it has no end, or begins well before that one. */
-    private static Gap newsOf(Gap gap) {
+    private static Gap reportableRangeOf(Gap gap) {
         return gap.toMicros() == Gap.OPEN
                 ? new Gap(Gap.OPEN, Gap.OPEN)
                 : new Gap(
@@ -330,16 +333,16 @@ final class WrongClocks {
     /**
      * Returns whether a gap with an end has a moment. It then begins where the clock went wrong.
      */
-    private static boolean isRecorded(DraftTable table, DraftChain first, long micros) {
-        return Stream.concat(Stream.of(first), table.chains().stream().limit(SIBLINGS_MAX))
-                .flatMap(chain -> chain.clock().refusals.stream())
+    private static boolean isRecorded(DraftTable table, DraftLog first, long micros) {
+        return Stream.concat(Stream.of(first), table.logs().stream().limit(SIBLINGS_MAX))
+                .flatMap(log -> log.clock().refusals.stream())
                 .anyMatch(each ->
                         each.gap().toMicros() != Gap.OPEN
                                 && each.gap().contains(micros + TOLERANCE_MICROS));
     }
 
-    private static boolean isRefused(DraftTable table, DraftChain first, Gap gap) {
+    private static boolean isRefused(DraftTable table, DraftLog first, Gap gap) {
         return first.clock().refusesAny(gap)
-                || table.chains().stream().anyMatch(chain -> chain.clock().refusesAny(gap));
+                || table.logs().stream().anyMatch(log -> log.clock().refusesAny(gap));
     }
 }

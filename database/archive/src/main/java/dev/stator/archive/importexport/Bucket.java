@@ -1,7 +1,7 @@
 package dev.stator.archive.importexport;
 
 import dev.stator.protocol.importexport.BucketPath;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -52,5 +52,5 @@ public interface Bucket {
     }
 
     /** Creates or replaces an object, atomically and durably. */
-    void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException;
+    void write(String key, byte[] content, ImportExportSpec.Sse sse) throws IOException;
 }

@@ -1,25 +1,25 @@
 package dev.stator.archive.importexport;
 
-import dev.stator.interchange.Shown;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.interchange.DisplayText;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Asks a bucket again before one answer fails a job, hides an object or confirms a write. */
 record ConfirmingBucket(Bucket bucket) implements Bucket {
-    private static final int ASKS_MAX = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
     private interface Call<T> {
-        T make() throws IOException;
+        T run() throws IOException;
     }
 
-    private static <T> T insisting(Call<T> call) throws IOException {
-        for (int asks = 1; ; asks++) {
+    private static <T> T withRetries(Call<T> call) throws IOException {
+        for (int attempts = 1; ; attempts++) {
             try {
-                return call.make();
+                return call.run();
             } catch (BucketException e) {
-                if (asks == ASKS_MAX) {
+                if (attempts == ATTEMPTS_MAX) {
                     throw e;
                 }
             }
@@ -31,8 +31,8 @@ record ConfirmingBucket(Bucket bucket) implements Bucket {
      * changing.
      */
     private static <T> T confirmed(Call<T> call) throws IOException {
-        T first = insisting(call);
-        return first.equals(insisting(call)) ? first : insisting(call);
+        T first = withRetries(call);
+        return first.equals(withRetries(call)) ? first : withRetries(call);
     }
 
     @Override
@@ -47,26 +47,26 @@ record ConfirmingBucket(Bucket bucket) implements Bucket {
 
     @Override
     public byte[] read(Listed object, long offset, int length) throws IOException {
-        return insisting(() -> bucket.read(object, offset, length));
+        return withRetries(() -> bucket.read(object, offset, length));
     }
 
     @Override
     public boolean hasOpaqueVersion(Listed object) throws IOException {
-        return insisting(() -> bucket.hasOpaqueVersion(object));
+        return withRetries(() -> bucket.hasOpaqueVersion(object));
     }
 
     @Override
-    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+    public void write(String key, byte[] content, ImportExportSpec.Sse sse) throws IOException {
         var _ =
-                insisting(() -> {
+                withRetries(() -> {
                     bucket.write(key, content, sse);
                     return key;
                 });
-        if (insisting(() -> bucket.find(key))
+        if (withRetries(() -> bucket.find(key))
                 .filter(object -> object.sizeBytes() == content.length)
                 .isEmpty()) {
             throw new IOException(
-                    "the bucket does not list '" + Shown.text(key) + "' as it was written");
+                    "the bucket does not list '" + DisplayText.text(key) + "' as it was written");
         }
     }
 }

@@ -7,9 +7,9 @@ import dev.stator.interchange.ion.IonExportWriter;
 import dev.stator.interchange.json.JsonExportWriter;
 import dev.stator.model.Bytes;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferFailure;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportFailure;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.JobProgress;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,8 +37,8 @@ final class ExportFiles {
     private static final Pattern DATA_FILE =
             Pattern.compile("(\\d{6})-(\\d{1,18})-([0-9a-f]{32})\\.(json|ion)\\.gz");
 
-    private final Transfer export;
-    private final TransferSpec.Export spec;
+    private final ImportExport export;
+    private final ImportExportSpec.Export spec;
     private final Bucket bucket;
     private final LongSupplier wallMillis;
     private final ExportLayout layout;
@@ -47,10 +47,10 @@ final class ExportFiles {
     /** What the keys of the data files begin with. */
     private final String dataPrefix;
 
-    ExportFiles(Transfer export, Bucket bucket, LongSupplier wallMillis) {
+    ExportFiles(ImportExport export, Bucket bucket, LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
         this.export = export;
-        this.spec = (TransferSpec.Export) export.spec();
+        this.spec = (ImportExportSpec.Export) export.spec();
         this.bucket = bucket;
         this.layout = new ExportLayout(spec.path().folder(), export.name());
         this.dataPrefix =
@@ -75,7 +75,7 @@ final class ExportFiles {
     }
 
     private boolean isIon() {
-        return spec.format() == TransferSpec.Format.ION;
+        return spec.format() == ImportExportSpec.Format.ION;
     }
 
     /**
@@ -84,7 +84,7 @@ final class ExportFiles {
     void writeData(long number, long records, byte[] compressed) throws IOException {
         if (number > FILES_MAX) {
             throw new BucketException(
-                    TransferFailure.LIMIT_EXCEEDED,
+                    ImportExportFailure.LIMIT_EXCEEDED,
                     "The export would have more than " + FILES_MAX + " data files");
         }
         String md5 = HexFormat.of().formatHex(ExportLayout.md5(compressed).unsafeArray());
@@ -114,11 +114,12 @@ final class ExportFiles {
 
     /** Fails unless the bucket has all files that were written. */
     private void prepareManifests(JobProgress written) throws IOException {
-        List<ExportLayout.Entry> files = listData(written.files().files());
+        List<ExportLayout.FileEntry> files = listData(written.files().files());
         if (files.size() != written.files().files()
-                || files.stream().mapToLong(ExportLayout.Entry::items).sum() != written.items()) {
+                || files.stream().mapToLong(ExportLayout.FileEntry::items).sum()
+                        != written.items()) {
             throw new BucketException(
-                    TransferFailure.BUCKET_ERROR,
+                    ImportExportFailure.BUCKET_ERROR,
                     "Data files were deleted or changed while the export ran");
         }
         TableDescriptor table = export.table();
@@ -139,7 +140,9 @@ final class ExportFiles {
                                 Optional.of(
                                                 spec.sse()
                                                         .algorithm()
-                                                        .orElse(TransferSpec.SseAlgorithm.AES256)
+                                                        .orElse(
+                                                                ImportExportSpec.SseAlgorithm
+                                                                        .AES256)
                                                         .name()),
                                         spec.sse().keyId()),
                         spec.format().name(),
@@ -151,8 +154,8 @@ final class ExportFiles {
      * Workers whose libraries compress differently may have left two files of one number. Either
      * will do.
      */
-    private List<ExportLayout.Entry> listData(long count) throws IOException {
-        List<ExportLayout.Entry> files = new ArrayList<>();
+    private List<ExportLayout.FileEntry> listData(long count) throws IOException {
+        List<ExportLayout.FileEntry> files = new ArrayList<>();
         List<Bucket.Listed> page = bucket.list(dataPrefix, "");
         for (int pages = 0; pages * Bucket.LIST_MAX < 2 * FILES_MAX; pages++) {
             for (Bucket.Listed object : page) {
@@ -161,7 +164,7 @@ final class ExportFiles {
                         && name.matches()
                         && Integer.parseInt(name.group(1)) == files.size() + 1) {
                     files.add(
-                            new ExportLayout.Entry(
+                            new ExportLayout.FileEntry(
                                     object.key(),
                                     Long.parseLong(name.group(2)),
                                     Bytes.wrap(HexFormat.of().parseHex(name.group(3)))));

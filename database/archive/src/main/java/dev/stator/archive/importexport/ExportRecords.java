@@ -10,8 +10,8 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.importexport.ExportFilter;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
 import java.io.IOException;
@@ -31,10 +31,11 @@ final class ExportRecords {
      * @param readBytes the size of the images that were read
      * @param sizeBytes the size of the images in the record
      */
-    record Next(PlacementKey key, Optional<ExportRecord> record, long readBytes, long sizeBytes) {}
+    record KeyResult(
+            PlacementKey key, Optional<ExportRecord> record, long readBytes, long sizeBytes) {}
 
-    private final Transfer export;
-    private final TransferSpec.Export spec;
+    private final ImportExport export;
+    private final ImportExportSpec.Export spec;
     private final ExportFilter.Bound filter;
     private final ItemSource.Cursor present;
     private final ItemSource.Cursor past;
@@ -44,8 +45,8 @@ final class ExportRecords {
     private boolean needsPast = true;
 
     ExportRecords(ItemSource archive, JobOrder.Export task, JobProgress from) {
-        export = task.transfer();
-        spec = (TransferSpec.Export) export.spec();
+        export = task.importExport();
+        spec = (ImportExportSpec.Export) export.spec();
         filter = spec.filter().bindTo(export.table().key());
         Optional<KeyRange> rest =
                 filter.range().intersect(CursorFeed.rest(from)).filter(range -> !range.isEmpty());
@@ -67,7 +68,7 @@ final class ExportRecords {
      * Returns what the next key comes to, or null behind the last one. A failed call can be
      * repeated.
      */
-    @Nullable Next next() throws IOException {
+    @Nullable KeyResult next() throws IOException {
         nextPresent = needsPresent ? present.next() : nextPresent;
         needsPresent = false;
         nextPast = needsPast ? past.next() : nextPast;
@@ -90,13 +91,13 @@ final class ExportRecords {
         Optional<ExportRecord> record =
                 spec.increment().isEmpty()
                         ? newImage.map(StoredItem::item)
-                                .filter(filter::takes)
-                                .map(item -> new ExportRecord.Whole(filter.project(item)))
+                                .filter(filter::matches)
+                                .map(item -> new ExportRecord.Full(filter.project(item)))
                         : changeOf(either.item().item(), newImage, oldImage);
         long readBytes =
                 newImage.map(StoredItem::sizeBytes).orElse(0)
                         + (long) oldImage.map(StoredItem::sizeBytes).orElse(0);
-        return new Next(
+        return new KeyResult(
                 either.key(), record, readBytes, record.map(ExportRecords::sizeOf).orElse(0L));
     }
 
@@ -110,13 +111,13 @@ final class ExportRecords {
         if (writtenMicros.equals(before.map(StoredItem::timestampMicros))
                 || Stream.concat(after.stream(), before.stream())
                         .map(StoredItem::item)
-                        .noneMatch(filter::takes)) {
+                        .noneMatch(filter::matches)) {
             return Optional.empty();
         }
         boolean hasOld =
-                spec.increment().orElseThrow().view() == TransferSpec.View.NEW_AND_OLD_IMAGES;
+                spec.increment().orElseThrow().view() == ImportExportSpec.View.NEW_AND_OLD_IMAGES;
         return Optional.of(
-                new ExportRecord.Changed(
+                new ExportRecord.Incremental(
                         Math.min(export.atMicros(), writtenMicros.orElse(export.atMicros())),
                         export.table().key().keyOf(keyed),
                         after.map(image -> filter.project(image.item())),
@@ -125,8 +126,8 @@ final class ExportRecords {
 
     private static long sizeOf(ExportRecord record) {
         return switch (record) {
-            case ExportRecord.Whole(Item item) -> ItemSize.of(item);
-            case ExportRecord.Changed changed ->
+            case ExportRecord.Full(Item item) -> ItemSize.of(item);
+            case ExportRecord.Incremental changed ->
                     ItemSize.of(changed.newImage().orElse(changed.keys()))
                             + (long) changed.oldImage().map(ItemSize::of).orElse(0);
         };

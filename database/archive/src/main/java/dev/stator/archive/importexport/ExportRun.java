@@ -46,7 +46,7 @@ final class ExportRun implements JobRun {
     private final ExportFiles files;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private JobProgress progress;
-    private @Nullable Piece piece;
+    private @Nullable Chunk chunk;
     private boolean hasReadAll;
     private boolean isDone;
 
@@ -57,7 +57,7 @@ final class ExportRun implements JobRun {
         }
     }
 
-    private static final class Piece {
+    private static final class Chunk {
         final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         final OutputStream text;
         Optional<PlacementKey> last;
@@ -66,7 +66,7 @@ final class ExportRun implements JobRun {
         long textBytes;
         long readBytes;
 
-        Piece(Optional<PlacementKey> after) throws IOException {
+        Chunk(Optional<PlacementKey> after) throws IOException {
             text = new BufferedOutputStream(new QuickGzip(compressed), BUFFER_BYTES);
             last = after;
         }
@@ -81,12 +81,12 @@ final class ExportRun implements JobRun {
     /** A turn ends between two pieces, so a step reads whether the turn is over or not. */
     @Override
     public long step(boolean mayRead) throws IOException {
-        if (hasReadAll && piece == null) {
+        if (hasReadAll && chunk == null) {
             isDone = files.finish(progress);
             return 0;
         }
-        Piece open = piece == null ? new Piece(progress.after()) : piece;
-        piece = open;
+        Chunk open = chunk == null ? new Chunk(progress.after()) : chunk;
+        chunk = open;
         long stepEnd = open.readBytes + STEP_BYTES;
         while (!hasReadAll && !isFull(open) && open.readBytes < stepEnd) {
             add(records.next(), open);
@@ -97,12 +97,12 @@ final class ExportRun implements JobRun {
         return 0;
     }
 
-    private boolean isFull(Piece open) {
+    private boolean isFull(Chunk open) {
         long bytes = progress.files().files() < SMALL_FILES ? TEXT_BYTES : 4L * TEXT_BYTES;
         return open.textBytes >= bytes || open.readBytes >= READ_FACTOR * bytes;
     }
 
-    private void add(ExportRecords.@Nullable Next next, Piece open) throws IOException {
+    private void add(ExportRecords.@Nullable KeyResult next, Chunk open) throws IOException {
         if (next == null) {
             hasReadAll = true;
             return;
@@ -120,7 +120,7 @@ final class ExportRun implements JobRun {
     }
 
     /** An export without records has one empty file. */
-    private void end(Piece open) throws IOException {
+    private void end(Chunk open) throws IOException {
         open.text.close();
         long count = progress.files().files();
         if (open.records > 0 || (hasReadAll && count == 0)) {
@@ -133,7 +133,7 @@ final class ExportRun implements JobRun {
                         progress.items() + open.records,
                         progress.sizeBytes() + open.sizeBytes,
                         new FileProgress(count, FileProgress.Position.START, 0, 0, ""));
-        piece = null;
+        chunk = null;
     }
 
     @Override
@@ -153,6 +153,6 @@ final class ExportRun implements JobRun {
 
     @Override
     public boolean isDrained() {
-        return piece == null && !hasReadAll;
+        return chunk == null && !hasReadAll;
     }
 }

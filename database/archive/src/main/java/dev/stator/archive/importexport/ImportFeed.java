@@ -4,15 +4,15 @@ import dev.stator.api.rules.IndexKeyRules;
 import dev.stator.archive.jobs.Loader;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Shown;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferFailure;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportFailure;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.FileProgress;
 import dev.stator.protocol.jobs.FileProgress.Position;
 import dev.stator.protocol.jobs.JobOrder;
@@ -54,7 +54,7 @@ final class ImportFeed implements Loader.Feed {
     /** To word an error may cost as much as to parse so many bytes. */
     private static final int ERROR_COST_BYTES = 32 << 10;
 
-    private final Transfer transfer;
+    private final ImportExport importExport;
     private final Bucket bucket;
     private final boolean storesChecksums;
     private final Deque<Bucket.Listed> listed = new ArrayDeque<>();
@@ -89,7 +89,7 @@ final class ImportFeed implements Loader.Feed {
     private long skipped;
 
     ImportFeed(JobOrder.Import order, Bucket bucket, JobProgress from) throws IOException {
-        this.transfer = order.transfer();
+        this.importExport = order.importExport();
         this.storesChecksums = order.storesChecksums();
         this.bucket = bucket;
         items = from.items();
@@ -121,12 +121,12 @@ final class ImportFeed implements Loader.Feed {
     }
 
     private List<Bucket.Listed> page(String after) throws IOException {
-        String prefix = transfer.spec().path().keyPrefix();
+        String prefix = importExport.spec().path().keyPrefix();
         List<Bucket.Listed> page = bucket.list(prefix, after);
-        if (transfer.spec() instanceof TransferSpec.ObjectImport
+        if (importExport.spec() instanceof ImportExportSpec.ObjectImport
                 && page.stream().anyMatch(object -> !object.key().equals(prefix))) {
             throw new BucketException(
-                    TransferFailure.ACCESS_DENIED,
+                    ImportExportFailure.ACCESS_DENIED,
                     "Other objects have the prefix too, but the caller's policies allow s3:GetObject only on the object whose key is the prefix");
         }
         return page;
@@ -154,10 +154,10 @@ final class ImportFeed implements Loader.Feed {
     private void sum(List<Bucket.Listed> page) throws BucketException {
         summedObjects += page.size();
         checkCount(summedObjects);
-        if (summedObjects == 0 && transfer.spec().path().hasSpareSlashes()) {
+        if (summedObjects == 0 && importExport.spec().path().hasExtraSlashes()) {
             // The bucket may have keys with those very slashes, so an empty table could be wrong.
             throw new BucketException(
-                    TransferFailure.BUCKET_ERROR,
+                    ImportExportFailure.BUCKET_ERROR,
                     "No object has the prefix, which is read without its leading and repeated slashes");
         }
         long bytes = page.stream().mapToLong(Bucket.Listed::sizeBytes).sum();
@@ -169,13 +169,13 @@ final class ImportFeed implements Loader.Feed {
     private static void checkCount(long objects) throws BucketException {
         if (objects > OBJECTS_MAX) {
             throw new BucketException(
-                    TransferFailure.LIMIT_EXCEEDED,
+                    ImportExportFailure.LIMIT_EXCEEDED,
                     "The prefix has more than " + OBJECTS_MAX + " objects");
         }
     }
 
     private void open(Bucket.Listed object) {
-        open = new ObjectRecords(transfer, new ObjectBytes(bucket, object, position));
+        open = new ObjectRecords(importExport, new ObjectBytes(bucket, object, position));
         openBytes = object.sizeBytes();
         records = 0;
     }
@@ -222,7 +222,7 @@ final class ImportFeed implements Loader.Feed {
         if (object == null) {
             if (position.bytesBefore() < position.bytesTotal()) {
                 throw new BucketException(
-                        TransferFailure.BUCKET_ERROR,
+                        ImportExportFailure.BUCKET_ERROR,
                         "Objects were deleted or replaced while the import ran");
             }
             hasFetchedAll = true;
@@ -291,7 +291,7 @@ final class ImportFeed implements Loader.Feed {
     }
 
     private @Nullable Row rowOf(ItemRecord record) {
-        TableDescriptor table = transfer.table();
+        TableDescriptor table = importExport.table();
         try {
             Change change = record.change();
             if (!(change instanceof Change.Put put) || put.isIncremental()) {
@@ -328,11 +328,11 @@ final class ImportFeed implements Loader.Feed {
                 "item %d of '%s': %s%s"
                         .formatted(
                                 record,
-                                Shown.text(position.key()),
-                                Shown.text(reason, REASON_CHARS_MAX),
+                                DisplayText.text(position.key()),
+                                DisplayText.text(reason, REASON_CHARS_MAX),
                                 endsObject ? ". The rest of the object was not read" : "");
         firstError = errors == 1 ? error : firstError;
-        LOG.warn("job {} has not imported {}", transfer.id(), error);
+        LOG.warn("job {} has not imported {}", importExport.id(), error);
     }
 
     @Override

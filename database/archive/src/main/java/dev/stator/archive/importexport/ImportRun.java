@@ -17,9 +17,9 @@ final class ImportRun implements JobRun {
     private final Loader loader;
     private final Lock parsing;
 
-    ImportRun(Surroundings surroundings, TableId table, ImportFeed feed, Lock parsing) {
+    ImportRun(Context context, TableId table, ImportFeed feed, Lock parsing) {
         this.feed = feed;
-        this.loader = new Loader(surroundings, table, feed);
+        this.loader = new Loader(context, table, feed);
         this.parsing = parsing;
     }
 

@@ -1,8 +1,8 @@
 package dev.stator.archive.importexport;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.UnreadableFileException;
-import dev.stator.protocol.importexport.TransferFailure;
+import dev.stator.protocol.importexport.ImportExportFailure;
 import dev.stator.protocol.jobs.FileProgress.Position;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +43,7 @@ final class ObjectBytes extends InputStream {
 
     private final Bucket bucket;
     private final Position from;
-    private final CRC32C ofRead = new CRC32C();
+    private final CRC32C readChecksum = new CRC32C();
     private final CRC32C beforeCheckpoint = new CRC32C();
     private final Bucket.Listed object;
     private final Deque<ByteBuffer> ranges = new ArrayDeque<>();
@@ -85,7 +85,9 @@ final class ObjectBytes extends InputStream {
 
     /** Returns the version for a checkpoint at {@link #readBytes}. */
     String version(boolean withChecksum) {
-        return withChecksum ? object.version() + CHECKSUM + ofRead.getValue() : object.version();
+        return withChecksum
+                ? object.version() + CHECKSUM + readChecksum.getValue()
+                : object.version();
     }
 
     long readBytes() {
@@ -120,12 +122,14 @@ final class ObjectBytes extends InputStream {
                 && fetchedBytes >= from.bytesRead()
                 && from.version().contains(CHECKSUM)
                 && !from.version().endsWith(CHECKSUM + beforeCheckpoint.getValue())) {
-            throw new BucketException(TransferFailure.BUCKET_ERROR, readsDiffer());
+            throw new BucketException(ImportExportFailure.BUCKET_ERROR, readsDiffer());
         }
     }
 
     private String readsDiffer() {
-        return "Two reads of the object '" + Shown.text(object.key()) + "' gave different bytes";
+        return "Two reads of the object '"
+                + DisplayText.text(object.key())
+                + "' gave different bytes";
     }
 
     private boolean isConfirmed(byte[] range) throws IOException {
@@ -160,11 +164,11 @@ final class ObjectBytes extends InputStream {
         }
         String reason =
                 "The bytes of the object '"
-                        + Shown.text(object.key())
+                        + DisplayText.text(object.key())
                         + "' do not match the MD5 in its ETag";
         mismatches++;
         if (mismatches == MISMATCHES_MAX) {
-            throw new BucketException(TransferFailure.BUCKET_ERROR, reason);
+            throw new BucketException(ImportExportFailure.BUCKET_ERROR, reason);
         }
         mayBeOpaque = mismatches == 1;
         if (!mayBeOpaque) {
@@ -194,7 +198,7 @@ final class ObjectBytes extends InputStream {
         int count = Math.min(length, range.remaining());
         range.get(target, at, count);
         readBytes += count;
-        ofRead.update(target, at, count);
+        readChecksum.update(target, at, count);
         if (!range.hasRemaining()) {
             ranges.remove();
         }

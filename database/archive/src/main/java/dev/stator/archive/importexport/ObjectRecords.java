@@ -8,12 +8,12 @@ import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.ImportCsvReader;
 import dev.stator.interchange.ion.IonTextReader;
 import dev.stator.interchange.json.JsonLinesReader;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.interchange.text.GzipStream;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,19 +49,21 @@ final class ObjectRecords implements AutoCloseable {
     }
 
     private final TableDescriptor table;
-    private final TransferSpec.Import spec;
+    private final ImportExportSpec.Import spec;
     private final ObjectBytes ranges;
     private @Nullable InputStream text;
     private @Nullable RecordReader reader;
     private long sinceRecordBytes;
     private long textBytes;
 
-    ObjectRecords(Transfer transfer, ObjectBytes ranges) {
-        this.table = transfer.table();
+    ObjectRecords(ImportExport importExport, ObjectBytes ranges) {
+        this.table = importExport.table();
         this.spec =
-                transfer.spec() instanceof TransferSpec.ObjectImport(TransferSpec.Import asked)
+                importExport.spec()
+                                instanceof
+                                ImportExportSpec.ObjectImport(ImportExportSpec.Import asked)
                         ? asked
-                        : (TransferSpec.Import) transfer.spec();
+                        : (ImportExportSpec.Import) importExport.spec();
         this.ranges = ranges;
     }
 
@@ -108,9 +110,9 @@ final class ObjectRecords implements AutoCloseable {
                     case ZSTD -> new ZstdInputStreamNoFinalizer(ranges).setLongMax(WINDOW_LOG_MAX);
                 };
         text = plain;
-        InputStream in = TextFile.ofImport(new Bounded(plain), spec.compression().name());
+        InputStream in = TextFile.ofImport(new BoundedText(plain), spec.compression().name());
         return switch (spec.format()) {
-            case DYNAMODB_JSON -> new JsonLinesReader(in, "", PlainTypes.NONE, true);
+            case DYNAMODB_JSON -> new JsonLinesReader(in, "", TypeOverrides.NONE, true);
             case ION -> new IonTextReader(in, "");
             case CSV -> new ImportCsvReader(in, "", csvLayout());
         };
@@ -138,8 +140,8 @@ final class ObjectRecords implements AutoCloseable {
     }
 
     /** Ends a text whose next record does not come. */
-    private final class Bounded extends FilterInputStream {
-        Bounded(InputStream in) {
+    private final class BoundedText extends FilterInputStream {
+        BoundedText(InputStream in) {
             super(in);
         }
 

@@ -9,7 +9,7 @@ import dev.stator.archive.read.NotRestorableException;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +33,10 @@ public final class ArchiveSource implements ItemSource {
     }
 
     @Override
-    public Cursor open(TableMoment moment, KeyRange range) throws IOException {
-        ArchiveReader reader = new ArchiveReader(epochs.apply(moment.epoch()), memoryBytes);
-        ArchivedItems items = read(() -> reader.at(moment.table(), range, moment.atMicros()));
+    public Cursor open(RestorePoint restorePoint, KeyRange range) throws IOException {
+        ArchiveReader reader = new ArchiveReader(epochs.apply(restorePoint.epoch()), memoryBytes);
+        ArchivedItems items =
+                read(() -> reader.at(restorePoint.table(), range, restorePoint.atMicros()));
         return () -> {
             ArchivedItem next = ArchiveSource.<@Nullable ArchivedItem>read(items::next);
             return next == null

@@ -7,7 +7,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
 import dev.stator.protocol.jobs.JobWorker;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,12 +61,12 @@ public final class ArchiveWorker implements JobWorker {
     private record Turn(AssignedJob job, long beganNanos) {}
 
     private record Lookup(
-            TableMoment moment, PlacementKey key, AtomicReference<Optional<Found>> found) {}
+            RestorePoint restorePoint, PlacementKey key, AtomicReference<Optional<Found>> found) {}
 
     private final BlockingQueue<Lookup> lookups = new ArrayBlockingQueue<>(LOOKUPS_MAX);
     private final ItemSource source;
     private final JobRun.Opener others;
-    private final JobRun.Surroundings surroundings;
+    private final JobRun.Context context;
     private final Concurrency concurrency;
 
     /** The jobs that have slots. */
@@ -87,28 +87,28 @@ public final class ArchiveWorker implements JobWorker {
     public ArchiveWorker(
             ItemSource source,
             JobRun.Opener others,
-            JobRun.Surroundings surroundings,
+            JobRun.Context context,
             Concurrency concurrency) {
         this.concurrency = concurrency;
         this.source = source;
         this.others = others;
-        this.surroundings = surroundings;
+        this.context = context;
     }
 
     @Override
     public void assign(List<JobOrder> orders) {
         jobs = orders.stream().map(this::assigned).toList();
-        surroundings.wake().run();
+        context.wake().run();
     }
 
     private AssignedJob assigned(JobOrder order) {
         for (AssignedJob job : jobs) {
             if (job.order().id() == order.id() && job.order().task().equals(order.task())) {
-                job.obey(order);
+                job.apply(order);
                 return job;
             }
         }
-        return new AssignedJob(order, this::open, surroundings);
+        return new AssignedJob(order, this::open, context);
     }
 
     @Override
@@ -122,7 +122,7 @@ public final class ArchiveWorker implements JobWorker {
         if (own.state() != State.RUNNING
                 || !job.isOpen()
                 || turns.stream().anyMatch(turn -> turn.job().equals(job))
-                || hasRoom(job, holder -> holder.report().state() == State.WAITING)) {
+                || hasFreeSlot(job, holder -> holder.report().state() == State.WAITING)) {
             return own;
         }
         return new Report(
@@ -130,19 +130,21 @@ public final class ArchiveWorker implements JobWorker {
     }
 
     @Override
-    public Supplier<Optional<Found>> find(TableMoment moment, PlacementKey key) {
-        Lookup lookup = new Lookup(moment, key, new AtomicReference<>(Optional.empty()));
+    public Supplier<Optional<Found>> find(RestorePoint restorePoint, PlacementKey key) {
+        Lookup lookup = new Lookup(restorePoint, key, new AtomicReference<>(Optional.empty()));
         if (!lookups.offer(lookup)) {
             return () -> Optional.of(new Found(Optional.empty(), "too many reads are waiting"));
         }
-        surroundings.wake().run();
+        context.wake().run();
         return lookup.found()::get;
     }
 
     private Found read(Lookup lookup) {
         try {
             ItemSource.Entry entry =
-                    source.open(lookup.moment(), new KeyRange(lookup.key(), lookup.key().next()))
+                    source.open(
+                                    lookup.restorePoint(),
+                                    new KeyRange(lookup.key(), lookup.key().next()))
                             .next();
             return new Found(Optional.ofNullable(entry).map(found -> found.item().item()), "");
         } catch (IOException | MalformedEncodingException e) {
@@ -161,7 +163,7 @@ public final class ArchiveWorker implements JobWorker {
                 turns.remove(turn);
             }
         }
-        long nowNanos = surroundings.clock().getAsLong();
+        long nowNanos = context.clock().getAsLong();
         List<AssignedJob> due = new ArrayList<>();
         for (AssignedJob job : present) {
             // A job behind waiting ones is not counted until it has a slot.
@@ -182,23 +184,24 @@ public final class ArchiveWorker implements JobWorker {
                         .thenComparingLong(job -> job.dueInNanos(nowNanos)));
         List<AssignedJob> queued = new ArrayList<>();
         for (AssignedJob job : due) {
-            if (!job.isOpen() || hasRoom(job, _ -> true)) {
+            if (!job.isOpen() || hasFreeSlot(job, _ -> true)) {
                 waitNanos = Math.min(waitNanos, admit(job, nowNanos));
             } else {
                 queued.add(job);
-                waitNanos = Math.min(waitNanos, AssignedJob.SILENT_NANOS);
+                waitNanos = Math.min(waitNanos, AssignedJob.UNRESPONSIVE_NANOS);
             }
         }
         for (Turn turn : turns) {
             AssignedJob job = turn.job();
-            List<AssignedJob> heirs =
-                    queued.stream().filter(heir -> needsSlotOf(heir, job)).toList();
-            boolean isOver = nowNanos - turn.beganNanos() >= TURN_NANOS && !heirs.isEmpty();
+            List<AssignedJob> contenders =
+                    queued.stream().filter(contender -> needsSlotOf(contender, job)).toList();
+            boolean isOver = nowNanos - turn.beganNanos() >= TURN_NANOS && !contenders.isEmpty();
             // Stalled jobs abort only hung calls: with a slow store, none of them would ever get
             // an answer.
-            if ((isOver && !job.isBusy()) || !heirs.stream().allMatch(AssignedJob::isStalled)) {
+            if ((isOver && !job.isBusy())
+                    || !contenders.stream().allMatch(AssignedJob::isStalled)) {
                 job.closeIfStuck();
-            } else if (!heirs.isEmpty()) {
+            } else if (!contenders.isEmpty()) {
                 job.abortIfHung();
             }
             if (running.contains(turn) && job.isOpen() && job.isReady()) {
@@ -210,9 +213,9 @@ public final class ArchiveWorker implements JobWorker {
         return Math.ceilDiv(waitNanos, TimeUnit.MILLISECONDS.toNanos(1));
     }
 
-    private boolean needsSlotOf(AssignedJob heir, AssignedJob holder) {
-        return !hasRoom(heir, AssignedJob::keepsRun)
-                && hasRoom(heir, job -> job.keepsRun() && !job.equals(holder));
+    private boolean needsSlotOf(AssignedJob contender, AssignedJob holder) {
+        return !hasFreeSlot(contender, AssignedJob::keepsRun)
+                && hasFreeSlot(contender, job -> job.keepsRun() && !job.equals(holder));
     }
 
     private boolean beginLookup() {
@@ -254,7 +257,7 @@ public final class ArchiveWorker implements JobWorker {
     }
 
     /** Returns whether the job could have a slot if only these jobs kept theirs. */
-    private boolean hasRoom(AssignedJob job, Predicate<AssignedJob> keeps) {
+    private boolean hasFreeSlot(AssignedJob job, Predicate<AssignedJob> keeps) {
         int taken = 0;
         int own = 0;
         for (Turn turn : turns) {
@@ -268,14 +271,14 @@ public final class ArchiveWorker implements JobWorker {
         return taken < concurrency.slots() && own < concurrency.slots() - 1;
     }
 
-    private JobRun open(JobOrder.Task task, JobProgress from, JobRun.Surroundings own)
+    private JobRun open(JobOrder.Task task, JobProgress from, JobRun.Context own)
             throws IOException {
-        if (task instanceof JobOrder.Load(TableMoment moment, TableId target)) {
+        if (task instanceof JobOrder.Load(RestorePoint restorePoint, TableId target)) {
             return new Loader(
                     own,
                     target,
                     new CursorFeed(
-                            new ResumingCursor(source, moment, CursorFeed.rest(from)), from));
+                            new ResumingCursor(source, restorePoint, CursorFeed.rest(from)), from));
         }
         return others.open(task, from, own);
     }

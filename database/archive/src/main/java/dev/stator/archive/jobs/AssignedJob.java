@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AssignedJob {
     /** A job is reported as waiting when a call to its store has taken so long. */
-    static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long UNRESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A run that has waited so long gives its slot up, although that loses work. */
     static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -34,13 +34,13 @@ final class AssignedJob {
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    private record Step(long beganNanos, boolean callsStore, StoreCalls calls) {}
+    private record RunningStep(long beganNanos, boolean callsStore, StoreCalls calls) {}
 
     private final JobRun.Opener opener;
-    private final JobRun.Surroundings surroundings;
+    private final JobRun.Context context;
     private volatile JobOrder order;
     private volatile Report report;
-    private volatile @Nullable Step step;
+    private volatile @Nullable RunningStep step;
     private volatile @Nullable Thread thread;
     private volatile boolean isWoken;
     private volatile @Nullable JobRun run;
@@ -56,11 +56,11 @@ final class AssignedJob {
     /** When the run last ended a step without waiting. A new run has no work to lose. */
     private long workedNanos;
 
-    AssignedJob(JobOrder order, JobRun.Opener opener, JobRun.Surroundings shared) {
+    AssignedJob(JobOrder order, JobRun.Opener opener, JobRun.Context shared) {
         this.order = order;
         this.opener = opener;
-        this.surroundings =
-                new JobRun.Surroundings(
+        this.context =
+                new JobRun.Context(
                         shared.port(),
                         shared.clock(),
                         () -> {
@@ -75,14 +75,14 @@ final class AssignedJob {
         return order;
     }
 
-    void obey(JobOrder latest) {
+    void apply(JobOrder latest) {
         order = latest;
     }
 
     Report report() {
-        Step present = step;
+        RunningStep present = step;
         Report last = report;
-        if (present == null || nowNanos() - present.beganNanos() < SILENT_NANOS) {
+        if (present == null || nowNanos() - present.beganNanos() < UNRESPONSIVE_NANOS) {
             return last;
         }
         if (isComputing()) {
@@ -122,13 +122,13 @@ final class AssignedJob {
 
     /** Returns whether the run is open, and is not about to close. */
     boolean keepsRun() {
-        Step present = step;
+        RunningStep present = step;
         return isOpen() && (present == null || !present.calls().areAborted());
     }
 
     /** Ends the run if it has waited for {@link #STUCK_NANOS}, within a call or between calls. */
     void closeIfStuck() {
-        Step present = step;
+        RunningStep present = step;
         if (present != null) {
             present.calls().abortAfter(STUCK_NANOS);
         } else if (report.state() == State.WAITING && nowNanos() - workedNanos >= STUCK_NANOS) {
@@ -138,7 +138,7 @@ final class AssignedJob {
     }
 
     void abortIfHung() {
-        Step present = step;
+        RunningStep present = step;
         if (present != null) {
             present.calls().abortAfter(HUNG_NANOS);
         }
@@ -157,7 +157,7 @@ final class AssignedJob {
     }
 
     private long nowNanos() {
-        return surroundings.clock().getAsLong();
+        return context.clock().getAsLong();
     }
 
     /**
@@ -167,8 +167,8 @@ final class AssignedJob {
      */
     Runnable nextStep(boolean isTurnOver) {
         isWoken = false;
-        StoreCalls calls = new StoreCalls(surroundings.clock());
-        step = new Step(nowNanos(), run == null || run.callsStore(), calls);
+        StoreCalls calls = new StoreCalls(context.clock());
+        step = new RunningStep(nowNanos(), run == null || run.callsStore(), calls);
         return () -> {
             thread = Thread.currentThread();
             calls.run(() -> attempt(!isTurnOver || hasFailed));
@@ -189,33 +189,33 @@ final class AssignedJob {
         hasFailed = false;
         try {
             if (run == null) {
-                run = opener.open(order.task(), report.progress(), surroundings);
+                run = opener.open(order.task(), report.progress(), context);
                 workedNanos = nowNanos() - STUCK_NANOS;
                 return;
             }
             long waitNanos = run.step(mayRead);
             dueNanos = nowNanos() + waitNanos;
             retryNanos = 0;
-            tell(run.state(), run.reason());
+            updateReport(run.state(), run.reason());
             workedNanos = run.state() == State.WAITING ? workedNanos : nowNanos();
         } catch (ItemSource.ItemsLostException e) {
-            tell(++losses < LOSSES_MAX ? State.WAITING : State.FAILED, reasonOf(e));
+            updateReport(++losses < LOSSES_MAX ? State.WAITING : State.FAILED, reasonOf(e));
             hasFailed = true;
             dueNanos = nowNanos() + RETRY_NANOS_MAX;
         } catch (JobFailedException e) {
-            tell(State.FAILED, reasonOf(e));
+            updateReport(State.FAILED, reasonOf(e));
         } catch (RuntimeException | Error e) {
             // The job would move to the next node, and stop that one too.
-            tell(State.FAILED, e.toString());
+            updateReport(State.FAILED, e.toString());
         } catch (IOException e) {
-            tell(State.WAITING, reasonOf(e));
+            updateReport(State.WAITING, reasonOf(e));
             hasFailed = true;
             retryNanos = Math.clamp(retryNanos * 3 / 2, RETRY_NANOS_MIN, RETRY_NANOS_MAX);
             dueNanos = nowNanos() + retryNanos;
         }
     }
 
-    private void tell(State state, String reason) {
+    private void updateReport(State state, String reason) {
         JobProgress progress = run == null ? report.progress() : run.progress();
         if (!progress.equals(report.progress())) {
             isStalled = false;

@@ -3,7 +3,7 @@ package dev.stator.archive.jobs;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -48,5 +48,5 @@ public interface ItemSource {
      * @throws IOException if the items cannot be read. Unless it is an {@link ItemsLostException},
      *     that may pass
      */
-    Cursor open(TableMoment moment, KeyRange range) throws IOException;
+    Cursor open(RestorePoint restorePoint, KeyRange range) throws IOException;
 }

@@ -15,7 +15,7 @@ public interface JobRun extends AutoCloseable {
      * @param clock monotonic nanoseconds; any thread may read it
      * @param wake makes the next step due; any thread may call it
      */
-    record Surroundings(LoadPort port, LongSupplier clock, Runnable wake) {}
+    record Context(LoadPort port, LongSupplier clock, Runnable wake) {}
 
     /**
      * Begins runs. A run shows that its bucket answers when it is opened, and holds little memory
@@ -25,8 +25,7 @@ public interface JobRun extends AutoCloseable {
         /**
          * @throws IOException as {@link JobRun#step} does
          */
-        JobRun open(JobOrder.Task task, JobProgress from, Surroundings surroundings)
-                throws IOException;
+        JobRun open(JobOrder.Task task, JobProgress from, Context context) throws IOException;
     }
 
     /**

@@ -87,7 +87,7 @@ public final class Loader implements JobRun {
         }
     }
 
-    private final Surroundings surroundings;
+    private final Context context;
     private final TableId table;
     private final Feed feed;
     private final Deque<Batch> batches = new ArrayDeque<>();
@@ -99,12 +99,12 @@ public final class Loader implements JobRun {
     /** The latest outcome, or the first rejection. */
     private Outcome lastOutcome = new LoadPort.Loaded();
 
-    public Loader(Surroundings surroundings, TableId table, Feed feed) {
-        this.surroundings = surroundings;
+    public Loader(Context context, TableId table, Feed feed) {
+        this.context = context;
         this.table = table;
         this.feed = feed;
         this.progress = feed.progress();
-        this.pausedUntilNanos = surroundings.clock().getAsLong();
+        this.pausedUntilNanos = context.clock().getAsLong();
     }
 
     @Override
@@ -143,7 +143,7 @@ public final class Loader implements JobRun {
     /** Takes the outcomes that have arrived, and sends one batch at most. */
     @Override
     public long step(boolean mayRead) throws IOException {
-        long nowNanos = surroundings.clock().getAsLong();
+        long nowNanos = context.clock().getAsLong();
         boolean wasWaiting = state() == State.WAITING;
         batches.forEach(batch -> takeOutcome(batch, nowNanos));
         while (!batches.isEmpty() && batches.getFirst().isLoaded) {
@@ -194,11 +194,11 @@ public final class Loader implements JobRun {
             batch.attempt = null;
             batch.isLoaded = answer.outcome() instanceof LoadPort.Loaded;
             lastOutcome = lastOutcome instanceof LoadPort.Rejected ? lastOutcome : answer.outcome();
-            adaptPace(answer, nowNanos);
+            adaptRate(answer, nowNanos);
         }
     }
 
-    private void adaptPace(Answer answer, long nowNanos) {
+    private void adaptRate(Answer answer, long nowNanos) {
         if (!(answer.outcome() instanceof LoadPort.Loaded)) {
             inFlightMax = 1;
             pauseNanos = Math.clamp(2 * pauseNanos, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
@@ -232,10 +232,9 @@ public final class Loader implements JobRun {
     }
 
     private void send(Batch batch) {
-        Attempt attempt = new Attempt(surroundings.clock().getAsLong());
+        Attempt attempt = new Attempt(context.clock().getAsLong());
         batch.attempt = attempt;
-        surroundings
-                .port()
+        context.port()
                 .load(
                         table,
                         batch.rows,
@@ -243,8 +242,8 @@ public final class Loader implements JobRun {
                             attempt.answer =
                                     new Answer(
                                             outcome,
-                                            surroundings.clock().getAsLong() - attempt.sentNanos);
-                            surroundings.wake().run();
+                                            context.clock().getAsLong() - attempt.sentNanos);
+                            context.wake().run();
                         });
     }
 }

@@ -4,7 +4,7 @@ import dev.stator.archive.objects.DamagedObjectException;
 import dev.stator.archive.objects.MissingObjectException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -14,15 +14,15 @@ public final class ResumingCursor implements ItemSource.Cursor {
     static final int FAILURES_MAX = 20;
 
     private final ItemSource source;
-    private final TableMoment moment;
+    private final RestorePoint restorePoint;
     private final KeyRange range;
     private ItemSource.@Nullable Cursor opened;
     private @Nullable PlacementKey last;
     private int failures;
 
-    public ResumingCursor(ItemSource source, TableMoment moment, KeyRange range) {
+    public ResumingCursor(ItemSource source, RestorePoint restorePoint, KeyRange range) {
         this.source = source;
-        this.moment = moment;
+        this.restorePoint = restorePoint;
         this.range = range;
     }
 
@@ -31,7 +31,8 @@ public final class ResumingCursor implements ItemSource.Cursor {
         if (opened == null) {
             opened =
                     source.open(
-                            moment, last == null ? range : new KeyRange(last.next(), range.to()));
+                            restorePoint,
+                            last == null ? range : new KeyRange(last.next(), range.to()));
             failures = 0;
         }
         try {

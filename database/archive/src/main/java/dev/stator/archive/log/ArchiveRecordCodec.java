@@ -8,14 +8,14 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.BaseEnd;
-import dev.stator.protocol.format.ArchiveRecord.BasePage;
-import dev.stator.protocol.format.ArchiveRecord.Digest;
+import dev.stator.protocol.format.ArchiveRecord.EntriesDigest;
 import dev.stator.protocol.format.ArchiveRecord.Entry;
-import dev.stator.protocol.format.ArchiveRecord.Mark;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyEnd;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyPage;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.ArchiveRecord.Split;
-import dev.stator.protocol.format.ArchiveRecord.Version;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.ArchiveRecord.Watermark;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +38,11 @@ import java.util.List;
 public final class ArchiveRecordCodec {
     private static final int ENTRY = 1;
     private static final int SPLIT = 2;
-    private static final int MARK = 3;
-    private static final int BASE_PAGE = 4;
-    private static final int BASE_END = 5;
+    private static final int WATERMARK = 3;
+    private static final int FULL_COPY_PAGE = 4;
+    private static final int FULL_COPY_END = 5;
     private static final int DIGEST = 6;
-    private static final int DATED = 16;
+    private static final int HAS_TIME_RECORD = 16;
 
     private static final int VERSION_BYTES_MIN = 2 + Long.BYTES;
 
@@ -59,26 +59,26 @@ public final class ArchiveRecordCodec {
                 writer.writeVarint(split.child().value());
                 writeRange(writer, split.childRange());
             }
-            case Mark mark -> {
-                writeHead(writer, MARK, record);
-                writeRange(writer, mark.range());
-                writer.writeFixed64(mark.settledMicros());
-                writer.writeVarint(mark.demand());
+            case Watermark watermark -> {
+                writeHead(writer, WATERMARK, record);
+                writeRange(writer, watermark.range());
+                writer.writeFixed64(watermark.closedMicros());
+                writer.writeVarint(watermark.uploadRequest());
             }
-            case BasePage page -> {
-                writeHead(writer, BASE_PAGE, record);
-                writer.writeFixed64(page.baseId());
+            case FullCopyPage page -> {
+                writeHead(writer, FULL_COPY_PAGE, record);
+                writer.writeFixed64(page.copyId());
                 writer.writeVarint(page.page());
                 writeVersions(writer, page.versions());
             }
-            case BaseEnd end -> {
-                writeHead(writer, BASE_END, record);
-                writer.writeFixed64(end.baseId());
+            case FullCopyEnd end -> {
+                writeHead(writer, FULL_COPY_END, record);
+                writer.writeFixed64(end.copyId());
                 writer.writeVarint(end.pages());
                 writeRange(writer, end.range());
                 writer.writeFixed64(end.validFromMicros());
             }
-            case Digest digest -> {
+            case EntriesDigest digest -> {
                 writeHead(writer, DIGEST, record);
                 writer.writeVarint(digest.entries());
                 writer.writeFixed64(digest.digest());
@@ -87,18 +87,18 @@ public final class ArchiveRecordCodec {
     }
 
     private static void writeHead(BinaryWriter writer, int kind, ArchiveRecord record) {
-        writer.writeByte(record.dating().isPresent() ? kind | DATED : kind);
+        writer.writeByte(record.timeRecord().isPresent() ? kind | HAS_TIME_RECORD : kind);
         writer.writeVarint(record.group().value());
         writer.writeVarint(record.table().value());
         writer.writeVarint(record.lsn());
-        if (record.dating().isPresent()) {
-            record.dating().write(writer);
+        if (record.timeRecord().isPresent()) {
+            record.timeRecord().write(writer);
         }
     }
 
-    private static void writeVersions(BinaryWriter writer, List<Version> versions) {
+    private static void writeVersions(BinaryWriter writer, List<ItemVersion> versions) {
         writer.writeVarint(versions.size());
-        for (Version version : versions) {
+        for (ItemVersion version : versions) {
             writer.writeBytes(version.key().bytes());
             writer.writeFixed64(version.timestampMicros());
             writer.writeBytes(version.item() == null ? Bytes.EMPTY : version.item());
@@ -132,34 +132,35 @@ public final class ArchiveRecordCodec {
         if (lsn < 0) {
             throw new MalformedEncodingException("a record with the LSN " + lsn);
         }
-        Dating dating =
-                kind == (ENTRY | DATED) || kind == (MARK | DATED)
-                        ? Dating.read(reader)
-                        : Dating.NONE;
+        TimeRecord timeRecord =
+                kind == (ENTRY | HAS_TIME_RECORD) || kind == (WATERMARK | HAS_TIME_RECORD)
+                        ? TimeRecord.read(reader)
+                        : TimeRecord.NONE;
         return switch (kind) {
-            case ENTRY, ENTRY | DATED -> new Entry(group, table, lsn, readVersions(reader), dating);
+            case ENTRY, ENTRY | HAS_TIME_RECORD ->
+                    new Entry(group, table, lsn, readVersions(reader), timeRecord);
             case SPLIT ->
                     new Split(
                             group, table, lsn, new GroupId(reader.readVarint()), readRange(reader));
-            case MARK, MARK | DATED ->
-                    new Mark(
+            case WATERMARK, WATERMARK | HAS_TIME_RECORD ->
+                    new Watermark(
                             group,
                             table,
                             lsn,
                             readRange(reader),
                             reader.readFixed64(),
                             reader.readVarint(),
-                            dating);
-            case BASE_PAGE ->
-                    new BasePage(
+                            timeRecord);
+            case FULL_COPY_PAGE ->
+                    new FullCopyPage(
                             group,
                             table,
                             lsn,
                             reader.readFixed64(),
                             reader.readVarint32(),
                             readVersions(reader));
-            case BASE_END ->
-                    new BaseEnd(
+            case FULL_COPY_END ->
+                    new FullCopyEnd(
                             group,
                             table,
                             lsn,
@@ -168,19 +169,20 @@ public final class ArchiveRecordCodec {
                             readRange(reader),
                             reader.readFixed64());
             case DIGEST ->
-                    new Digest(group, table, lsn, reader.readVarint32(), reader.readFixed64());
+                    new EntriesDigest(
+                            group, table, lsn, reader.readVarint32(), reader.readFixed64());
             default -> throw new MalformedEncodingException("unknown kind of record: " + kind);
         };
     }
 
-    private static List<Version> readVersions(BinaryReader reader) {
+    private static List<ItemVersion> readVersions(BinaryReader reader) {
         int count = reader.readCount(VERSION_BYTES_MIN);
-        List<Version> versions = new ArrayList<>(count);
+        List<ItemVersion> versions = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             PlacementKey key = new PlacementKey(reader.readBytes());
             long timestampMicros = reader.readFixed64();
             Bytes item = reader.readBytes();
-            versions.add(new Version(key, timestampMicros, item.isEmpty() ? null : item));
+            versions.add(new ItemVersion(key, timestampMicros, item.isEmpty() ? null : item));
         }
         return versions;
     }

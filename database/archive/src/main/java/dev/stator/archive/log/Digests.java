@@ -3,8 +3,8 @@ package dev.stator.archive.log;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.XxHash64;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Digest;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.EntriesDigest;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +22,8 @@ public final class Digests {
     private Digests() {}
 
     /** Returns the record that stands for one entry or split. */
-    public static Digest recordOf(ArchiveRecord entry) {
-        return new Digest(entry.group(), entry.table(), entry.lsn(), 1, of(entry));
+    public static EntriesDigest recordOf(ArchiveRecord entry) {
+        return new EntriesDigest(entry.group(), entry.table(), entry.lsn(), 1, of(entry));
     }
 
     /** Returns the digest of some entries and the one after them. */
@@ -41,7 +41,7 @@ public final class Digests {
         long hash = 0;
         long seconds = SECONDS_MAX;
         if (record instanceof ArchiveRecord.Entry entry) {
-            for (Version version : entry.versions()) {
+            for (ItemVersion version : entry.versions()) {
                 hash =
                         mix(
                                 mix(hash, version.key().bytes()) + version.timestampMicros(),

@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
  * hexadecimal digits of fixed length.
  *
  * @param cluster the first part of the names of all objects of a cluster, without a slash
- * @param run the random name of the node's run that uploads the object
+ * @param incarnation the random name of the node's run that uploads the object
  * @param sequence counts the objects of that run from 1
  */
-public record LogObjectName(String cluster, NodeId node, long run, long sequence) {
+public record LogObjectName(String cluster, NodeId node, long incarnation, long sequence) {
     private static final Pattern FORM =
             Pattern.compile(
                     "([^/]+)/logs/([0-9a-f]{16})([0-9a-f]{16})/([0-9a-f]{16})/([0-9a-f]{16})");
@@ -26,23 +26,24 @@ public record LogObjectName(String cluster, NodeId node, long run, long sequence
 
     /** Returns empty if the name is not that of a log object. */
     public static Optional<LogObjectName> parse(String name) {
-        Matcher parts = FORM.matcher(name);
-        if (!parts.matches()) {
+        Matcher matcher = FORM.matcher(name);
+        if (!matcher.matches()) {
             return Optional.empty();
         }
-        NodeId node = new NodeId(number(parts, 2), number(parts, 3));
+        NodeId node = new NodeId(number(matcher, 2), number(matcher, 3));
         return Optional.of(
-                new LogObjectName(parts.group(1), node, number(parts, 4), number(parts, 5)));
+                new LogObjectName(matcher.group(1), node, number(matcher, 4), number(matcher, 5)));
     }
 
-    private static long number(Matcher parts, int part) {
-        return HexFormat.fromHexDigitsToLong(parts.group(part));
+    private static long number(Matcher matcher, int group) {
+        return HexFormat.fromHexDigitsToLong(matcher.group(group));
     }
 
     /** Returns the name in the object store. */
     @Override
     public String toString() {
         return prefix(cluster)
-                + "%016x%016x/%016x/%016x".formatted(node.high(), node.low(), run, sequence);
+                + "%016x%016x/%016x/%016x"
+                        .formatted(node.high(), node.low(), incarnation, sequence);
     }
 }

@@ -55,14 +55,16 @@ public final class LogObjectReader {
     }
 
     private void openBlock() throws IOException {
-        int place = object.position();
+        int position = object.position();
         int length = nextInt();
         if (length < 0 || length > object.remaining()) {
-            throw new DamagedObjectException(name, "the block at " + place + " is cut short");
+            throw new DamagedObjectException(name, "the block at " + position + " is cut short");
         }
         ByteBuffer sealed = object.slice(object.position(), length);
         object.position(object.position() + length);
-        block = new BinaryReader(seal.open(name, place, sealed, LogObjectWriter.BLOCK_BYTES_MAX));
+        block =
+                new BinaryReader(
+                        seal.open(name, position, sealed, LogObjectWriter.BLOCK_BYTES_MAX));
         hasEnded = block.remaining() == 0;
         if (hasEnded && object.hasRemaining()) {
             throw new DamagedObjectException(name, "it has bytes behind its end");

@@ -1,34 +1,34 @@
 package dev.stator.archive.manifest;
 
-import dev.stator.archive.sortedrun.LayerKey;
+import dev.stator.archive.sortedrun.SortedRunKey;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import java.util.List;
 
 /**
  * What the archive knows of the clocks that have led a table, and what wrong ones have left.
  *
- * @param sparedPins the pins that were whole before a gap took their moments, and stay so
+ * @param exemptPins the pins that were whole before a gap took their moments, and stay so
  */
-public record Clocks(List<Group> groups, List<Correction> corrections, List<Long> sparedPins) {
+public record Clocks(List<Group> groups, List<Correction> corrections, List<Long> exemptPins) {
     public static final Clocks NONE = new Clocks(List.of(), List.of(), List.of());
 
     /**
      * The times that one group's log has shown.
      *
      * @param highest the latest time from which a change counts
-     * @param mark the leader's clock at its last mark
-     * @param settledMicros of that mark
+     * @param watermark the leader's clock at its last mark
+     * @param closedMicros of that mark
      */
     public record Group(
             GroupId id,
             Reading highest,
-            Reading mark,
-            long settledMicros,
+            Reading watermark,
+            long closedMicros,
             List<Refusal> refusals) {}
 
     /** A time at an LSN. */
@@ -41,23 +41,23 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
      * From a moment on, the versions up to a rank count although they are stamped much later.
      *
      * @param highestMicros none of them is stamped later
-     * @param sparedPins the pins that were whole before, to which it does not apply
+     * @param exemptPins the pins that were whole before, to which it does not apply
      */
     public record Correction(
-            KeyRange range, long rank, long fromMicros, long highestMicros, List<Long> sparedPins) {
+            KeyRange range, long rank, long fromMicros, long highestMicros, List<Long> exemptPins) {
         public boolean appliesAt(long micros) {
-            return fromMicros <= micros && micros < highestMicros && !sparedPins.contains(micros);
+            return fromMicros <= micros && micros < highestMicros && !exemptPins.contains(micros);
         }
     }
 
     /** Returns whether one of the corrections is about a version of a layer. */
     public static boolean covers(
-            List<Correction> corrections, Bytes layerKey, long rank, long timestampMicros) {
-        PlacementKey key = LayerKey.placementKey(layerKey);
+            List<Correction> corrections, Bytes sortedRunKey, long rank, long timestampMicros) {
+        PlacementKey key = SortedRunKey.placementKey(sortedRunKey);
         return corrections.stream()
                 .anyMatch(each ->
                         rank <= each.rank()
-                                && timestampMicros > each.fromMicros() + Dating.TOLERANCE_MICROS
+                                && timestampMicros > each.fromMicros() + TimeRecord.TOLERANCE_MICROS
                                 && each.range().contains(key));
     }
 
@@ -73,7 +73,7 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
         return groups.stream()
                         .flatMap(group -> group.refusals().stream())
                         .anyMatch(refusal -> refusal.gap().contains(micros))
-                && !sparedPins.contains(micros);
+                && !exemptPins.contains(micros);
     }
 
     /** Returns the first moment that can have a version with this timestamp or a later one. */

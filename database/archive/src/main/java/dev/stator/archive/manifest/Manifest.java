@@ -1,8 +1,8 @@
 package dev.stator.archive.manifest;
 
-import dev.stator.archive.sortedrun.Layer;
+import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -11,15 +11,15 @@ import java.util.function.Function;
  * One state of an epoch. As it is read, it is complete. A draft gives it without the tables of the
  * sections that earlier manifests have stored.
  *
- * @param folded the log objects whose records the layers and chains have
+ * @param compacted the log objects whose records the layers and chains have
  * @param tables in the order of their ids
  * @param findings the most recent, the oldest first
  * @param sections in the order of their tables; none unless it is large
  */
 public record Manifest(
         Head head,
-        List<Folded> folded,
-        List<Layer> layers,
+        List<CompactedUploads> compacted,
+        List<SortedRun> sortedRuns,
         List<TableHistory> tables,
         List<Finding> findings,
         Sharing sharing,
@@ -39,8 +39,8 @@ public record Manifest(
                     Sharing.NONE);
 
     public Manifest {
-        folded = List.copyOf(folded);
-        layers = List.copyOf(layers);
+        compacted = List.copyOf(compacted);
+        sortedRuns = List.copyOf(sortedRuns);
         tables = List.copyOf(tables);
         findings = List.copyOf(findings);
         sections = List.copyOf(sections);
@@ -48,12 +48,12 @@ public record Manifest(
 
     public Manifest(
             Head head,
-            List<Folded> folded,
-            List<Layer> layers,
+            List<CompactedUploads> compacted,
+            List<SortedRun> sortedRuns,
             List<TableHistory> tables,
             List<Finding> findings,
             Sharing sharing) {
-        this(head, folded, layers, tables, findings, sharing, List.of());
+        this(head, compacted, sortedRuns, tables, findings, sharing, List.of());
     }
 
     /**
@@ -81,11 +81,12 @@ public record Manifest(
     }
 
     public long groupCount() {
-        return tables.stream().mapToLong(table -> table.chains().size()).sum();
+        return tables.stream().mapToLong(table -> table.logs().size()).sum();
     }
 
     public Manifest with(List<TableHistory> otherTables, List<Section> otherSections) {
-        return new Manifest(head, folded, layers, otherTables, findings, sharing, otherSections);
+        return new Manifest(
+                head, compacted, sortedRuns, otherTables, findings, sharing, otherSections);
     }
 
     public List<TableHistory> tablesOf(Section section) {

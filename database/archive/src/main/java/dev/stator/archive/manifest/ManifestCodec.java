@@ -3,17 +3,17 @@ package dev.stator.archive.manifest;
 import dev.stator.archive.manifest.Sharing.Order;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.archive.sortedrun.Damage;
-import dev.stator.archive.sortedrun.Layer;
+import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.admin.TenureEnd;
+import dev.stator.protocol.admin.TermEnd;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -66,8 +66,8 @@ final class ManifestCodec {
         if (version >= 2) {
             out.writeVarint(head.retentionMicros());
         }
-        list(out, manifest.folded(), folded -> write(out, folded));
-        list(out, manifest.layers(), layer -> write(out, layer));
+        list(out, manifest.compacted(), compacted -> write(out, compacted));
+        list(out, manifest.sortedRuns(), sortedRun -> write(out, sortedRun));
         list(
                 out,
                 manifest.tables(),
@@ -91,10 +91,10 @@ final class ManifestCodec {
         return new ManifestCodec(version).manifest(new BinaryReader(bytes));
     }
 
-    static byte[] encodeSection(List<Folded> folded, List<TableHistory> tables) {
+    static byte[] encodeSection(List<CompactedUploads> compacted, List<TableHistory> tables) {
         ManifestCodec codec = new ManifestCodec(2);
         BinaryWriter out = new BinaryWriter();
-        list(out, folded, node -> write(out, node));
+        list(out, compacted, node -> write(out, node));
         list(out, tables, table -> codec.write(out, table));
         return out.toByteArray();
     }
@@ -103,18 +103,18 @@ final class ManifestCodec {
     static Section decodeSection(Section indexed, byte[] bytes, List<TableHistory> tables) {
         ManifestCodec codec = new ManifestCodec(2);
         BinaryReader in = new BinaryReader(bytes);
-        List<Folded> folded = list(in, () -> folded(in));
+        List<CompactedUploads> compacted = list(in, () -> compacted(in));
         tables.addAll(list(in, () -> codec.table(in)));
         in.expectEnd();
-        return new Section(indexed.first(), indexed.number(), indexed.serial(), folded);
+        return new Section(indexed.first(), indexed.number(), indexed.serial(), compacted);
     }
 
     private Manifest manifest(BinaryReader in) {
         Manifest manifest =
                 new Manifest(
                         head(in),
-                        list(in, () -> folded(in)),
-                        list(in, () -> layer(in)),
+                        list(in, () -> compacted(in)),
+                        list(in, () -> sortedRun(in)),
                         list(in, () -> table(in)),
                         list(in, () -> finding(in)),
                         version >= 2 ? sharing(in) : Sharing.NONE);
@@ -135,72 +135,72 @@ final class ManifestCodec {
                 version >= 2 ? in.readVarint() : publishedMicros);
     }
 
-    private static void write(BinaryWriter out, Folded folded) {
-        write(out, folded.node());
+    private static void write(BinaryWriter out, CompactedUploads compacted) {
+        write(out, compacted.node());
         list(
                 out,
-                folded.runs(),
-                run -> {
-                    out.writeFixed64(run.run());
-                    out.writeVarint(run.sequence());
+                compacted.incarnations(),
+                incarnation -> {
+                    out.writeFixed64(incarnation.incarnation());
+                    out.writeVarint(incarnation.sequence());
                 });
     }
 
-    private static Folded folded(BinaryReader in) {
-        return new Folded(
+    private static CompactedUploads compacted(BinaryReader in) {
+        return new CompactedUploads(
                 node(in), list(in, () -> new Uploaded(in.readFixed64(), in.readVarint())));
     }
 
-    private void write(BinaryWriter out, Layer layer) {
-        out.writeVarint(layer.id().manifest());
-        out.writeFixed64(layer.id().serial());
-        out.writeBytes(layer.firstBound());
+    private void write(BinaryWriter out, SortedRun sortedRun) {
+        out.writeVarint(sortedRun.id().manifest());
+        out.writeFixed64(sortedRun.id().serial());
+        out.writeBytes(sortedRun.firstBound());
         list(
                 out,
-                layer.parts(),
-                part -> {
-                    out.writeVarint(part.number());
-                    out.writeBytes(part.lastBound());
-                    numbers(out, part.indexOffset(), part.sizeBytes(), part.oldestMicros());
+                sortedRun.files(),
+                file -> {
+                    out.writeVarint(file.number());
+                    out.writeBytes(file.lastBound());
+                    numbers(out, file.indexOffset(), file.sizeBytes(), file.oldestMicros());
                     if (version >= 2) {
                         list(
                                 out,
-                                List.copyOf(part.tables().entrySet()),
+                                List.copyOf(file.tables().entrySet()),
                                 table -> numbers(out, table.getKey().value(), table.getValue()));
-                        out.writeBoolean(part.damage().isPresent());
-                        part.damage().ifPresent(damage -> write(out, damage));
+                        out.writeBoolean(file.damage().isPresent());
+                        file.damage().ifPresent(damage -> write(out, damage));
                     }
                 });
         // Version 1 cannot name damage, so it has the next tenure check the layer at once.
-        out.writeVarint(version < 2 && layer.isDamaged() ? 0 : layer.checkedMicros());
+        out.writeVarint(version < 2 && sortedRun.isDamaged() ? 0 : sortedRun.checkedMicros());
     }
 
-    private Layer layer(BinaryReader in) {
-        Layer.Id id = new Layer.Id(in.readVarint(), in.readFixed64());
-        return new Layer(id, in.readBytes(), list(in, () -> part(in)), in.readVarint());
+    private SortedRun sortedRun(BinaryReader in) {
+        SortedRun.Id id = new SortedRun.Id(in.readVarint(), in.readFixed64());
+        return new SortedRun(id, in.readBytes(), list(in, () -> file(in)), in.readVarint());
     }
 
-    private Layer.Part part(BinaryReader in) {
-        Layer.Part part =
-                new Layer.Part(
+    private SortedRun.RunFile file(BinaryReader in) {
+        SortedRun.RunFile file =
+                new SortedRun.RunFile(
                         in.readVarint32(),
                         in.readBytes(),
                         in.readVarint32(),
                         in.readVarint32(),
                         in.readVarint(),
-                        version >= 2 ? tablesOfPart(in) : new TreeMap<>(),
+                        version >= 2 ? tablesOfFile(in) : new TreeMap<>(),
                         version >= 2 && in.readBoolean()
                                 ? Optional.of(damage(in))
                                 : Optional.empty());
-        if (part.indexOffset() <= 2 * Integer.BYTES
-                || part.indexOffset() >= part.sizeBytes()
-                || part.sizeBytes() > ObjectStore.OBJECT_BYTES_MAX) {
-            throw new MalformedEncodingException("an impossible part: " + part);
+        if (file.indexOffset() <= 2 * Integer.BYTES
+                || file.indexOffset() >= file.sizeBytes()
+                || file.sizeBytes() > ObjectStore.OBJECT_BYTES_MAX) {
+            throw new MalformedEncodingException("an impossible part: " + file);
         }
-        return part;
+        return file;
     }
 
-    private static SortedMap<TableId, Long> tablesOfPart(BinaryReader in) {
+    private static SortedMap<TableId, Long> tablesOfFile(BinaryReader in) {
         SortedMap<TableId, Long> tables = new TreeMap<>();
         for (int left = in.readCount(2); left > 0; left--) {
             tables.put(new TableId(in.readVarint()), in.readVarint());
@@ -227,19 +227,19 @@ final class ManifestCodec {
                 list(in, () -> new Damage.Keys(in.readBytes(), in.readBytes())));
     }
 
-    private static void write(BinaryWriter out, Doubt doubt) {
-        out.writeVarint(doubt.layer().manifest());
-        out.writeFixed64(doubt.layer().serial());
-        out.writeVarint(doubt.part());
-        write(out, doubt.range());
-        list(out, List.copyOf(doubt.floors()), out::writeVarint);
-        out.writeVarint(doubt.fromMicros());
-        out.writeBoolean(doubt.isAccepted());
+    private static void write(BinaryWriter out, DamageGap gap) {
+        out.writeVarint(gap.sortedRun().manifest());
+        out.writeFixed64(gap.sortedRun().serial());
+        out.writeVarint(gap.file());
+        write(out, gap.range());
+        list(out, List.copyOf(gap.floors()), out::writeVarint);
+        out.writeVarint(gap.fromMicros());
+        out.writeBoolean(gap.isAccepted());
     }
 
-    private static Doubt doubt(BinaryReader in) {
-        return new Doubt(
-                new Layer.Id(in.readVarint(), in.readFixed64()),
+    private static DamageGap gap(BinaryReader in) {
+        return new DamageGap(
+                new SortedRun.Id(in.readVarint(), in.readFixed64()),
                 in.readVarint32(),
                 range(in),
                 new TreeSet<>(list(in, in::readVarint)),
@@ -261,9 +261,9 @@ final class ManifestCodec {
                     out.writeVarint(pin.ceiling());
                 });
         list(out, table.ended(), span -> write(out, span));
-        list(out, table.chains(), chain -> write(out, chain));
+        list(out, table.logs(), log -> write(out, log));
         if (version >= 2) {
-            list(out, table.doubts(), doubt -> write(out, doubt));
+            list(out, table.damageGaps(), gap -> write(out, gap));
             write(out, table.clocks());
         }
     }
@@ -281,8 +281,8 @@ final class ManifestCodec {
                 list(in, in::readVarint),
                 list(in, () -> new FrozenPin(span(in), in.readVarint())),
                 list(in, () -> span(in)),
-                list(in, () -> chain(in)),
-                version >= 2 ? list(in, () -> doubt(in)) : List.of(),
+                list(in, () -> log(in)),
+                version >= 2 ? list(in, () -> gap(in)) : List.of(),
                 version >= 2 ? clocks(in) : Clocks.NONE);
     }
 
@@ -296,7 +296,11 @@ final class ManifestCodec {
                             group.id().value(),
                             group.highest().lsn(),
                             group.highest().micros());
-                    numbers(out, group.mark().lsn(), group.mark().micros(), group.settledMicros());
+                    numbers(
+                            out,
+                            group.watermark().lsn(),
+                            group.watermark().micros(),
+                            group.closedMicros());
                     numbers(out, 0, 0); // A time and a list that only builds of level 10 use.
                     list(
                             out,
@@ -314,9 +318,9 @@ final class ManifestCodec {
                 each -> {
                     write(out, each.range());
                     numbers(out, each.rank(), each.fromMicros(), each.highestMicros());
-                    list(out, each.sparedPins(), out::writeVarint);
+                    list(out, each.exemptPins(), out::writeVarint);
                 });
-        list(out, clocks.sparedPins(), out::writeVarint);
+        list(out, clocks.exemptPins(), out::writeVarint);
     }
 
     private static Clocks clocks(BinaryReader in) {
@@ -336,59 +340,62 @@ final class ManifestCodec {
         Supplier<Gap> gap = () -> new Gap(in.readVarint(), in.readVarint());
         GroupId group = group(in);
         Clocks.Reading highest = new Clocks.Reading(in.readVarint(), in.readVarint());
-        Clocks.Reading mark = new Clocks.Reading(in.readVarint(), in.readVarint());
-        long settledMicros = in.readVarint();
+        Clocks.Reading watermark = new Clocks.Reading(in.readVarint(), in.readVarint());
+        long closedMicros = in.readVarint();
         var _ = in.readVarint();
         var _ = list(in, gap);
         return new Clocks.Group(
                 group,
                 highest,
-                mark,
-                settledMicros,
+                watermark,
+                closedMicros,
                 list(in, () -> new Clocks.Refusal(in.readVarint(), gap.get())));
     }
 
-    private static void write(BinaryWriter out, Chain chain) {
-        out.writeVarint(chain.group().value());
-        out.writeBoolean(chain.span() != null);
-        if (chain.span() != null) {
-            write(out, chain.span());
+    private static void write(BinaryWriter out, ArchivedLog log) {
+        out.writeVarint(log.group().value());
+        out.writeBoolean(log.span() != null);
+        if (log.span() != null) {
+            write(out, log.span());
         }
-        numbers(out, chain.reachedLsn(), chain.exactFromLsn(), chain.floorMin());
-        list(out, chain.ahead(), stretch -> numbers(out, stretch.firstLsn(), stretch.lastLsn()));
-        list(out, chain.marks(), mark -> numbers(out, mark.lsn(), mark.settledMicros()));
+        numbers(out, log.reachedLsn(), log.exactFromLsn(), log.floorMin());
+        list(out, log.ahead(), range -> numbers(out, range.firstLsn(), range.lastLsn()));
         list(
                 out,
-                chain.splits(),
+                log.watermarks(),
+                watermark -> numbers(out, watermark.lsn(), watermark.closedMicros()));
+        list(
+                out,
+                log.splits(),
                 split -> {
                     numbers(out, split.lsn(), split.child().value());
                     write(out, split.childRange());
                 });
         list(
                 out,
-                chain.bases(),
-                base -> {
-                    write(out, base.node());
-                    out.writeFixed64(base.baseId());
-                    numbers(out, base.lsn(), base.pages());
+                log.fullCopies(),
+                fullCopy -> {
+                    write(out, fullCopy.node());
+                    out.writeFixed64(fullCopy.copyId());
+                    numbers(out, fullCopy.lsn(), fullCopy.pages());
                 });
     }
 
-    private static Chain chain(BinaryReader in) {
-        return new Chain(
+    private static ArchivedLog log(BinaryReader in) {
+        return new ArchivedLog(
                 group(in),
                 in.readBoolean() ? span(in) : null,
                 in.readVarint(),
                 in.readVarint(),
                 in.readVarint(),
-                list(in, () -> new Chain.Stretch(in.readVarint(), in.readVarint())),
-                list(in, () -> new Chain.Mark(in.readVarint(), in.readVarint())),
-                list(in, () -> new Chain.Split(in.readVarint(), group(in), range(in))),
-                list(in, () -> base(in)));
+                list(in, () -> new ArchivedLog.LsnRange(in.readVarint(), in.readVarint())),
+                list(in, () -> new ArchivedLog.Watermark(in.readVarint(), in.readVarint())),
+                list(in, () -> new ArchivedLog.Split(in.readVarint(), group(in), range(in))),
+                list(in, () -> fullCopy(in)));
     }
 
-    private static Chain.PartialBase base(BinaryReader in) {
-        return new Chain.PartialBase(
+    private static ArchivedLog.PartialFullCopy fullCopy(BinaryReader in) {
+        return new ArchivedLog.PartialFullCopy(
                 node(in), in.readFixed64(), in.readVarint(), in.readVarint32());
     }
 
@@ -445,7 +452,7 @@ final class ManifestCodec {
                 sharing.ends(),
                 end -> {
                     out.writeVarint(end.latestMicros());
-                    list(out, end.folded(), folded -> write(out, folded));
+                    list(out, end.compacted(), compacted -> write(out, compacted));
                 });
     }
 
@@ -458,12 +465,12 @@ final class ManifestCodec {
                 list(
                         in,
                         () ->
-                                new Sharing.Seen(
+                                new Sharing.OtherEpoch(
                                         in.readVarint(),
                                         in.readVarint(),
                                         in.readVarint(),
                                         coded(in, ORDERS, "order of epochs"))),
-                list(in, () -> new TenureEnd(in.readVarint(), list(in, () -> folded(in)))));
+                list(in, () -> new TermEnd(in.readVarint(), list(in, () -> compacted(in)))));
     }
 
     private static void write(BinaryWriter out, Sharing.Need need) {

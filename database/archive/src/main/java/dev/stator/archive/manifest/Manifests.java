@@ -50,13 +50,13 @@ public final class Manifests {
     private static final Pattern NUMBER =
             Pattern.compile("([0-7][0-9a-f]{15})(" + Pattern.quote(Epoch.COPY) + ")?");
 
-    private static final Pattern PIECE = Pattern.compile("([0-7][0-9a-f]{15})-.*");
+    private static final Pattern CHUNK = Pattern.compile("([0-7][0-9a-f]{15})-.*");
 
     private final Epoch epoch;
-    private boolean hasWrittenPieces;
+    private boolean hasWrittenChunks;
 
     /** The pieces of a publication that has failed midway. The set is never iterated. */
-    private final Set<String> storedPieces = new HashSet<>();
+    private final Set<String> storedChunks = new HashSet<>();
 
     private record Content(int version, Bytes bytes) {}
 
@@ -73,8 +73,8 @@ public final class Manifests {
     }
 
     /** Returns what the names of the pieces begin with that a manifest may have. */
-    public List<String> piecesOf(Manifest manifest) {
-        if (manifest.sections().isEmpty() && !hasWrittenPieces) {
+    public List<String> chunksOf(Manifest manifest) {
+        if (manifest.sections().isEmpty() && !hasWrittenChunks) {
             return List.of();
         }
         Sections sections = sectionsOf(manifest);
@@ -127,7 +127,7 @@ public final class Manifests {
 
     /** Returns that number also for a piece that the manifest has stored. */
     public Optional<Long> ownerOf(String name) {
-        return numberOf(name).or(() -> numberIn(PIECE, name));
+        return numberOf(name).or(() -> numberIn(CHUNK, name));
     }
 
     private Optional<Long> numberIn(Pattern form, String name) {
@@ -140,11 +140,12 @@ public final class Manifests {
 
     /** Returns the latest manifest, or empty if there is none above the number. */
     public Optional<Manifest> latestAbove(long number) throws IOException {
-        return latestAbove(number, Optional.empty()).map(Excerpt::manifest);
+        return latestAbove(number, Optional.empty()).map(ManifestExcerpt::manifest);
     }
 
     /** Reads of a large manifest only the section of a table, if one is given. */
-    public Optional<Excerpt> latestAbove(long number, Optional<TableId> table) throws IOException {
+    public Optional<ManifestExcerpt> latestAbove(long number, Optional<TableId> table)
+            throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             List<Long> numbers = numbersAbove(number);
             try {
@@ -166,12 +167,12 @@ public final class Manifests {
         return read(number, Optional.empty()).manifest();
     }
 
-    private Excerpt read(long number, Optional<TableId> table) throws IOException {
+    private ManifestExcerpt read(long number, Optional<TableId> table) throws IOException {
         Content content = contentOf(number).either();
         try {
             return content.version() == IN_SECTIONS
                     ? sectionsOf(number, content).read(table)
-                    : Excerpt.whole(
+                    : ManifestExcerpt.of(
                             ManifestCodec.decode(content.version(), content.bytes().unsafeArray()));
         } catch (MalformedEncodingException e) {
             throw malformed(number, e);
@@ -181,11 +182,11 @@ public final class Manifests {
     }
 
     /** All pieces are stored before their index, and deleted only when it is replaced. */
-    private IOException lacking(long number, MissingObjectException piece) throws IOException {
+    private IOException lacking(long number, MissingObjectException chunk) throws IOException {
         boolean isReplaced = !numbersAbove(number + KEPT - 1).isEmpty();
         return isReplaced
-                ? piece
-                : new DamagedObjectException(nameOf(number), "it lacks " + piece.name());
+                ? chunk
+                : new DamagedObjectException(nameOf(number), "it lacks " + chunk.name());
     }
 
     /** Reads each object of a published manifest, and fails as {@link #read} does if one is bad. */
@@ -222,12 +223,12 @@ public final class Manifests {
     }
 
     private StoredTwice<Content> contentOf(long number) {
-        return ending -> readOnce(number, ending);
+        return suffix -> readOnce(number, suffix);
     }
 
-    private Content readOnce(long number, String ending) throws IOException {
+    private Content readOnce(long number, String suffix) throws IOException {
         String name = nameOf(number);
-        ByteBuffer bytes = ByteBuffer.wrap(epoch.store().read(name + ending));
+        ByteBuffer bytes = ByteBuffer.wrap(epoch.store().read(name + suffix));
         if (bytes.remaining() < HEAD_BYTES || bytes.getInt() != MAGIC) {
             throw new DamagedObjectException(name, "it does not begin as a manifest");
         }
@@ -254,10 +255,10 @@ public final class Manifests {
                 return create(number, version, content);
             }
         }
-        hasWrittenPieces = true;
+        hasWrittenChunks = true;
         Sections sections = sectionsOf(manifest);
-        boolean isStored = sections.store(manifest, storedPieces);
-        storedPieces.clear();
+        boolean isStored = sections.store(manifest, storedChunks);
+        storedChunks.clear();
         return isStored && create(number, IN_SECTIONS, sections.index());
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.archive.manifest;
 
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import java.util.List;
 
 /**
@@ -10,6 +10,6 @@ import java.util.List;
  *
  * @param number of the manifest that has stored it
  * @param serial that manifest's {@link Manifest.Head#serial}
- * @param folded that manifest's log objects. The section lacks the marks of later ones
+ * @param compacted that manifest's log objects. The section lacks the marks of later ones
  */
-public record Section(TableId first, long number, long serial, List<Folded> folded) {}
+public record Section(TableId first, long number, long serial, List<CompactedUploads> compacted) {}

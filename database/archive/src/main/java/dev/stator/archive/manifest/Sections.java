@@ -23,7 +23,7 @@ import java.util.Set;
  * @param all the sections, as the index has them
  */
 record Sections(Epoch epoch, String folder, long number, long serial, List<Section> all) {
-    private static final int PIECE_BYTES = 8 << 20;
+    private static final int CHUNK_BYTES = 8 << 20;
 
     /** Returns what the names of a section's pieces begin with. */
     String prefixOf(Section section) {
@@ -36,8 +36,8 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
         return folder + "%016x-%016x-rest-".formatted(number, serial);
     }
 
-    private static String nameOf(String prefix, int piece) {
-        return prefix + "%08x".formatted(piece);
+    private static String nameOf(String prefix, int chunk) {
+        return prefix + "%08x".formatted(chunk);
     }
 
     /**
@@ -51,7 +51,7 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
                     && !store(
                             prefixOf(section),
                             ManifestCodec.encodeSection(
-                                    section.folded(), manifest.tablesOf(section)),
+                                    section.compacted(), manifest.tablesOf(section)),
                             stored)) {
                 return false;
             }
@@ -61,13 +61,13 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
     }
 
     private boolean store(String prefix, byte[] content, Set<String> stored) throws IOException {
-        for (int piece = 0; piece <= content.length / PIECE_BYTES; piece++) {
-            String name = nameOf(prefix, piece);
+        for (int chunk = 0; chunk <= content.length / CHUNK_BYTES; chunk++) {
+            String name = nameOf(prefix, chunk);
             if (stored.contains(name)) {
                 continue;
             }
-            int offset = piece * PIECE_BYTES;
-            int length = Math.min(PIECE_BYTES, content.length - offset);
+            int offset = chunk * CHUNK_BYTES;
+            int length = Math.min(CHUNK_BYTES, content.length - offset);
             byte[] sealed = epoch.seal().seal(name, 0, content, offset, length);
             if (!epoch.store().create(name, sealed)
                     || !epoch.store().create(name + Epoch.COPY, sealed)) {
@@ -107,7 +107,7 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
     }
 
     /** Reads the section in which a table would be, or all sections. */
-    Excerpt read(Optional<TableId> table) throws IOException {
+    ManifestExcerpt read(Optional<TableId> table) throws IOException {
         int first = 0;
         int end = all.size();
         if (table.isPresent()) {
@@ -127,7 +127,7 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
         for (int i = first; i < end; i++) {
             sections.add(ManifestCodec.decodeSection(all.get(i), contents.get(i - first), tables));
         }
-        return new Excerpt(
+        return new ManifestExcerpt(
                 rest.with(tables, sections),
                 first == 0 ? TableId.NONE : all.get(first).first(),
                 end < all.size() ? Optional.of(all.get(end).first()) : Optional.empty());
@@ -145,16 +145,16 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
         BinaryWriter content = new BinaryWriter();
         for (int index = 0; ; index++) {
             String name = nameOf(prefix, index);
-            StoredTwice<byte[]> piece =
-                    ending ->
+            StoredTwice<byte[]> chunk =
+                    suffix ->
                             epoch.seal()
-                                    .open(name, 0, epoch.store().read(name + ending), PIECE_BYTES);
-            byte[] bytes = needsBoth ? piece.read("") : piece.either();
+                                    .open(name, 0, epoch.store().read(name + suffix), CHUNK_BYTES);
+            byte[] bytes = needsBoth ? chunk.read("") : chunk.either();
             if (needsBoth) {
-                piece.checkCopyOf(name);
+                chunk.checkCopyOf(name);
             }
             content.writeRaw(bytes);
-            if (bytes.length < PIECE_BYTES) {
+            if (bytes.length < CHUNK_BYTES) {
                 return content.toByteArray();
             }
         }

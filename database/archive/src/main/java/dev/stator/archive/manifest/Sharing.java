@@ -1,7 +1,7 @@
 package dev.stator.archive.manifest;
 
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.admin.TenureEnd;
+import dev.stator.protocol.admin.TermEnd;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +23,8 @@ public record Sharing(
         long gainedMicros,
         List<Need> needs,
         List<Hold> holds,
-        List<Seen> others,
-        List<TenureEnd> ends) {
+        List<OtherEpoch> others,
+        List<TermEnd> ends) {
     public static final Sharing NONE =
             new Sharing(0, 0, List.of(), List.of(), List.of(), List.of());
 
@@ -67,7 +67,7 @@ public record Sharing(
      * @param number the highest of its manifests that was seen, or zero
      * @param sinceMicros the {@code runMicros} at which that manifest was first seen
      */
-    public record Seen(long epoch, long number, long sinceMicros, Order order) {}
+    public record OtherEpoch(long epoch, long number, long sinceMicros, Order order) {}
 
     /** When another epoch was written. */
     public enum Order {
@@ -84,7 +84,7 @@ public record Sharing(
         return Stream.concat(needs.stream(), holds.stream().map(Hold::need));
     }
 
-    public Optional<Seen> seen(long epoch) {
+    public Optional<OtherEpoch> seen(long epoch) {
         return others.stream().filter(other -> other.epoch() == epoch).findFirst();
     }
 }

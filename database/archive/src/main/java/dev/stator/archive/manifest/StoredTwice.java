@@ -8,14 +8,14 @@ import java.io.IOException;
 /** Reads an object that has a copy. */
 interface StoredTwice<T> {
     /**
-     * @param ending empty, or {@link Epoch#COPY}
+     * @param suffix empty, or {@link Epoch#COPY}
      */
-    T readOnce(String ending) throws IOException;
+    T readOnce(String suffix) throws IOException;
 
-    default T read(String ending) throws IOException {
+    default T read(String suffix) throws IOException {
         for (int reads = 1; ; reads++) {
             try {
-                return readOnce(ending);
+                return readOnce(suffix);
             } catch (MissingObjectException | DamagedObjectException e) {
                 if (reads == Epoch.READS) {
                     throw e;

@@ -3,7 +3,7 @@ package dev.stator.archive.manifest;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,16 +24,16 @@ public record TableHistory(
         List<Long> pins,
         List<FrozenPin> frozen,
         List<Span> ended,
-        List<Chain> chains,
-        List<Doubt> doubts,
+        List<ArchivedLog> logs,
+        List<DamageGap> damageGaps,
         Clocks clocks) {
 
     public TableHistory {
         pins = List.copyOf(pins);
         frozen = List.copyOf(frozen);
         ended = List.copyOf(ended);
-        chains = List.copyOf(chains);
-        doubts = List.copyOf(doubts);
+        logs = List.copyOf(logs);
+        damageGaps = List.copyOf(damageGaps);
     }
 
     /**
@@ -55,36 +55,38 @@ public record TableHistory(
     /** Returns the ended spans and those of the chains. */
     public List<Span> spans() {
         List<Span> spans = new ArrayList<>(ended);
-        for (Chain chain : chains) {
-            if (chain.span() != null) {
-                spans.add(chain.span());
+        for (ArchivedLog log : logs) {
+            if (log.span() != null) {
+                spans.add(log.span());
             }
         }
         return spans;
     }
 
     /** Returns the history as readers have it: its spans leave out the moments in doubt. */
-    public TableHistory sound() {
-        return without(doubts);
+    public TableHistory intact() {
+        return without(damageGaps);
     }
 
     /** Returns a history in which these doubts have cut the spans, and the others do not count. */
-    public TableHistory without(List<Doubt> counted) {
-        if (doubts.isEmpty()) {
+    public TableHistory without(List<DamageGap> counted) {
+        if (damageGaps.isEmpty()) {
             return this;
         }
-        List<FrozenPin> soundPins = new ArrayList<>();
+        List<FrozenPin> remainingPins = new ArrayList<>();
         for (FrozenPin pin : frozen) {
-            Doubt.cut(pin.span(), counted)
-                    .forEach(rest -> soundPins.add(new FrozenPin(rest, pin.ceiling())));
+            DamageGap.subtract(pin.span(), counted)
+                    .forEach(rest -> remainingPins.add(new FrozenPin(rest, pin.ceiling())));
         }
-        List<Span> soundSpans =
-                spans().stream().flatMap(span -> Doubt.cut(span, counted).stream()).toList();
-        for (FrozenPin pin : soundPins) {
+        List<Span> intactSpans =
+                spans().stream()
+                        .flatMap(span -> DamageGap.subtract(span, counted).stream())
+                        .toList();
+        for (FrozenPin pin : remainingPins) {
             if (pin.span().isEmpty()) {
                 // A later base has the moment too, but with the writes that the pin keeps out.
-                soundSpans =
-                        soundSpans.stream()
+                intactSpans =
+                        intactSpans.stream()
                                 .flatMap(span ->
                                         span.without(pin.span().range(), pin.micros()).stream())
                                 .toList();
@@ -95,8 +97,8 @@ public record TableHistory(
                 retention,
                 highestMicros,
                 pins,
-                soundPins,
-                soundSpans,
+                remainingPins,
+                intactSpans,
                 List.of(),
                 List.of(),
                 clocks);
@@ -112,24 +114,24 @@ public record TableHistory(
         }
         List<Span> rest = new ArrayList<>();
         ended.forEach(span -> rest.addAll(besidesGaps(span)));
-        List<Chain> later = new ArrayList<>();
-        for (Chain chain : chains) {
-            Span span = chain.span();
-            long from = span == null ? 0 : endOfGaps(chain.group(), span, nowMicros);
+        List<ArchivedLog> later = new ArrayList<>();
+        for (ArchivedLog log : logs) {
+            Span span = log.span();
+            long from = span == null ? 0 : endOfGaps(log.group(), span, nowMicros);
             if (span == null || from <= span.fromMicros()) {
-                later.add(chain);
+                later.add(log);
             } else {
                 rest.addAll(besidesGaps(span.to(Math.min(span.toMicros(), from - 1))));
-                later.add(chain.with(span.from(from)));
+                later.add(log.with(span.from(from)));
             }
         }
         return new TableHistory(
-                id, retention, highestMicros, pins, frozen, rest, later, doubts, clocks);
+                id, retention, highestMicros, pins, frozen, rest, later, damageGaps, clocks);
     }
 
     /** A later tenure cannot shorten a gap, so none reaches far beyond the present. */
     private long endOfGaps(GroupId group, Span span, long nowMicros) {
-        long limit = Math.min(nowMicros, span.toMicros()) + 2 * Dating.SHORT_JUMP_MICROS;
+        long limit = Math.min(nowMicros, span.toMicros()) + 2 * TimeRecord.SHORT_JUMP_MICROS;
         return clocks.groups().stream()
                 .filter(each -> each.id().equals(group))
                 .flatMap(each -> each.refusals().stream().map(Clocks.Refusal::gap))
@@ -147,15 +149,15 @@ public record TableHistory(
             next = Math.max(next, gap.toMicros());
         }
         rest.add(span.from(next));
-        clocks.sparedPins().stream()
+        clocks.exemptPins().stream()
                 .filter(span::contains)
                 .forEach(pin -> rest.add(span.from(pin).to(pin)));
         rest.removeIf(Span::isEmpty);
         return rest;
     }
 
-    public boolean isInDoubt(Span span) {
-        return doubts.stream().anyMatch(doubt -> doubt.covers(span));
+    public boolean isDamaged(Span span) {
+        return damageGaps.stream().anyMatch(gap -> gap.covers(span));
     }
 
     /** Returns the spans, and those of the frozen pins. */
@@ -175,18 +177,18 @@ public record TableHistory(
      */
     public Optional<Window> window(long notBeforeMicros) {
         return windowOf(
-                sound().spans(),
+                intact().spans(),
                 clocks.gaps(),
                 Math.max(notBeforeMicros, retention.horizonMicros()));
     }
 
     /** Returns the pins at which spans cover all keys. */
-    public List<Long> wholePins() {
+    public List<Long> intactPins() {
         if (pins.isEmpty()) {
             return pins;
         }
         boolean hasGaps = !clocks.gaps().isEmpty();
-        return windowOf(sound().allSpans(), List.of(), 0)
+        return windowOf(intact().allSpans(), List.of(), 0)
                 .map(all ->
                         pins.stream()
                                 .filter(pin ->
@@ -201,7 +203,7 @@ public record TableHistory(
      */
     public boolean keepsPinsOnly() {
         return ended.stream().allMatch(span -> span.toMicros() < retention.horizonMicros())
-                && chains.stream().allMatch(Chain::needsNoVersion);
+                && logs.stream().allMatch(ArchivedLog::needsNoVersion);
     }
 
     private Optional<Window> windowOf(List<Span> spans, List<Gap> refused, long first) {

@@ -85,23 +85,25 @@ public final class BlockSeal {
         return !keys.isEmpty();
     }
 
-    public byte[] seal(String name, long place, byte[] plain) {
-        return seal(name, place, plain, 0, plain.length);
+    public byte[] seal(String name, long position, byte[] plain) {
+        return seal(name, position, plain, 0, plain.length);
     }
 
-    public byte[] seal(String name, long place, byte[] plain, int offset, int length) {
+    public byte[] seal(String name, long position, byte[] plain, int offset, int length) {
         try (Compressor compressor = Compressor.borrow()) {
-            ByteBuffer packed = compressor.compress(plain, offset, length, zstdLevel);
+            ByteBuffer compressed = compressor.compress(plain, offset, length, zstdLevel);
             return frame(
                     name,
-                    place,
-                    packed.remaining() < length ? packed : ByteBuffer.wrap(plain, offset, length),
+                    position,
+                    compressed.remaining() < length
+                            ? compressed
+                            : ByteBuffer.wrap(plain, offset, length),
                     length);
         }
     }
 
     /** The payload is compressed if it is shorter than the content's length. */
-    private byte[] frame(String name, long place, ByteBuffer payload, int length) {
+    private byte[] frame(String name, long position, ByteBuffer payload, int length) {
         boolean compressed = payload.remaining() < length;
         int flags = (compressed ? COMPRESSED : 0) | (encrypts() ? ENCRYPTED : 0);
         int overhead = OVERHEAD_BYTES_MAX - (encrypts() ? 0 : ENCRYPTION_BYTES);
@@ -109,17 +111,18 @@ public final class BlockSeal {
         block.put((byte) flags).putInt(length);
         if (encrypts()) {
             ArchiveKey key = keys.getFirst();
-            block.putLong(key.id()).put(key.encrypt(name, context(place, flags, length), payload));
+            block.putLong(key.id())
+                    .put(key.encrypt(name, context(position, flags, length), payload));
         } else {
             block.put(payload);
         }
-        return block.putInt(checksum(name, place, block.slice(0, block.position()))).array();
+        return block.putInt(checksum(name, position, block.slice(0, block.position()))).array();
     }
 
     /** Opens a block that fills the array. */
-    public byte[] open(String name, long place, byte[] sealed, int plainBytesMax)
+    public byte[] open(String name, long position, byte[] sealed, int plainBytesMax)
             throws IOException {
-        return open(name, place, ByteBuffer.wrap(sealed), plainBytesMax);
+        return open(name, position, ByteBuffer.wrap(sealed), plainBytesMax);
     }
 
     /**
@@ -129,26 +132,28 @@ public final class BlockSeal {
      *     or its content is longer than {@code plainBytesMax}
      * @throws WrongKeyException if it is sound, and its key is not among this seal's
      */
-    public byte[] open(String name, long place, ByteBuffer sealed, int plainBytesMax)
+    public byte[] open(String name, long position, ByteBuffer sealed, int plainBytesMax)
             throws IOException {
         int end = sealed.remaining() - CHECKSUM_BYTES;
         if (end < HEAD_BYTES) {
-            throw damaged(name, place, "is cut short");
+            throw damaged(name, position, "is cut short");
         }
         ByteBuffer block = sealed.slice(sealed.position(), end);
-        if (sealed.slice().getInt(end) != checksum(name, place, block.duplicate())) {
-            throw damaged(name, place, "fails its checksum");
+        if (sealed.slice().getInt(end) != checksum(name, position, block.duplicate())) {
+            throw damaged(name, position, "fails its checksum");
         }
         int flags = block.get();
         int length = block.getInt();
         if ((flags & ~(COMPRESSED | ENCRYPTED)) != 0 || length < 0 || length > plainBytesMax) {
-            throw damaged(name, place, "has the flags " + flags + " and " + length + " bytes");
+            throw damaged(name, position, "has the flags " + flags + " and " + length + " bytes");
         }
         if ((flags & ENCRYPTED) != 0) {
             if (block.remaining() < ENCRYPTION_BYTES) {
-                throw damaged(name, place, "is cut short");
+                throw damaged(name, position, "is cut short");
             }
-            block = key(name, block.getLong()).decrypt(name, context(place, flags, length), block);
+            block =
+                    key(name, block.getLong())
+                            .decrypt(name, context(position, flags, length), block);
         } else if (!opensPlain) {
             throw new WrongKeyException(
                     "the object "
@@ -157,7 +162,7 @@ public final class BlockSeal {
         }
         byte[] plain = new byte[length];
         if ((flags & COMPRESSED) != 0 ? !decompress(block, plain) : block.remaining() != length) {
-            throw damaged(name, place, "does not hold the " + length + " bytes that it names");
+            throw damaged(name, position, "does not hold the " + length + " bytes that it names");
         }
         if ((flags & COMPRESSED) == 0) {
             block.get(plain);
@@ -184,14 +189,14 @@ public final class BlockSeal {
         }
     }
 
-    private static byte[] context(long place, int flags, int length) {
+    private static byte[] context(long position, int flags, int length) {
         ByteBuffer context = ByteBuffer.allocate(Long.BYTES + HEAD_BYTES);
-        return context.putLong(place).put((byte) flags).putInt(length).array();
+        return context.putLong(position).put((byte) flags).putInt(length).array();
     }
 
     /** Returns the length of the block with which some bytes begin, or zero if no checksum fits. */
-    public static int lengthOf(String name, long place, ByteBuffer bytes) {
-        CRC32C crc = checksumOf(name, place);
+    public static int lengthOf(String name, long position, ByteBuffer bytes) {
+        CRC32C crc = checksumOf(name, position);
         for (int at = bytes.position(); at + CHECKSUM_BYTES <= bytes.limit(); at++) {
             if (bytes.getInt(at) == (int) crc.getValue()) {
                 return at + CHECKSUM_BYTES - bytes.position();
@@ -201,20 +206,20 @@ public final class BlockSeal {
         return 0;
     }
 
-    private static int checksum(String name, long place, ByteBuffer bytes) {
-        CRC32C crc = checksumOf(name, place);
+    private static int checksum(String name, long position, ByteBuffer bytes) {
+        CRC32C crc = checksumOf(name, position);
         crc.update(bytes);
         return (int) crc.getValue();
     }
 
-    private static CRC32C checksumOf(String name, long place) {
+    private static CRC32C checksumOf(String name, long position) {
         CRC32C crc = new CRC32C();
         crc.update(name.getBytes(US_ASCII));
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(place).array());
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(position).array());
         return crc;
     }
 
-    private static DamagedObjectException damaged(String name, long place, String what) {
-        return new DamagedObjectException(name, "the block at " + place + " " + what);
+    private static DamagedObjectException damaged(String name, long position, String what) {
+        return new DamagedObjectException(name, "the block at " + position + " " + what);
     }
 }

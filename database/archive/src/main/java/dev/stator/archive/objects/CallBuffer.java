@@ -13,7 +13,7 @@ import java.nio.channels.WritableByteChannel;
  */
 public final class CallBuffer implements AutoCloseable {
     /** The JDK keeps another buffer of this size for the thread, beside the heap. */
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private byte[] bytes;
     private boolean isClosed;
@@ -30,22 +30,22 @@ public final class CallBuffer implements AutoCloseable {
     /** Returns false if the channel ends before so many bytes. */
     public boolean readFrom(ReadableByteChannel channel, int length) throws IOException {
         allocate(length);
-        ByteBuffer piece = ByteBuffer.allocate(Math.min(PIECE_BYTES, length));
-        for (int at = 0; at < length; at += piece.limit()) {
-            if (channel.read(piece.clear().limit(Math.min(PIECE_BYTES, length - at))) < 0) {
+        ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, length));
+        for (int at = 0; at < length; at += chunk.limit()) {
+            if (channel.read(chunk.clear().limit(Math.min(CHUNK_BYTES, length - at))) < 0) {
                 return false;
             }
-            piece.flip().get(bytes(), at, piece.limit());
+            chunk.flip().get(bytes(), at, chunk.limit());
         }
         return true;
     }
 
     public void writeTo(WritableByteChannel channel) throws IOException {
         int length = bytes().length;
-        ByteBuffer piece = ByteBuffer.allocate(Math.min(PIECE_BYTES, length));
+        ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, length));
         for (int at = 0; at < length; ) {
-            piece.clear().put(bytes(), at, Math.min(PIECE_BYTES, length - at));
-            at += channel.write(piece.flip());
+            chunk.clear().put(bytes(), at, Math.min(CHUNK_BYTES, length - at));
+            at += channel.write(chunk.flip());
         }
     }
 

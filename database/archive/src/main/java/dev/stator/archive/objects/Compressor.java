@@ -23,7 +23,7 @@ final class Compressor implements AutoCloseable {
 
     private final ZstdCompressCtx compression = new ZstdCompressCtx();
     private final ZstdDecompressCtx decompression = new ZstdDecompressCtx();
-    private byte[] packed = new byte[0];
+    private byte[] output = new byte[0];
 
     private Compressor() {}
 
@@ -35,12 +35,12 @@ final class Compressor implements AutoCloseable {
     /** Returns the compressed bytes, which are valid until the next call. */
     ByteBuffer compress(byte[] plain, int offset, int length, int level) {
         int bound = (int) Zstd.compressBound(length);
-        if (packed.length < bound) {
-            packed = new byte[bound];
+        if (output.length < bound) {
+            output = new byte[bound];
         }
         compression.setLevel(level);
         return ByteBuffer.wrap(
-                packed, 0, compression.compressByteArray(packed, 0, bound, plain, offset, length));
+                output, 0, compression.compressByteArray(output, 0, bound, plain, offset, length));
     }
 
     /** Returns the length of the content, or throws a {@code ZstdException}. */
@@ -57,7 +57,7 @@ final class Compressor implements AutoCloseable {
     /** Gives it back. */
     @Override
     public void close() {
-        if (packed.length > KEPT_BYTES_MAX || !IDLE.offer(this)) {
+        if (output.length > KEPT_BYTES_MAX || !IDLE.offer(this)) {
             compression.close();
             decompression.close();
         }

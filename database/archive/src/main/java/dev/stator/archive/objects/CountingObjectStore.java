@@ -16,7 +16,7 @@ public final class CountingObjectStore implements ObjectStore {
     }
 
     private interface Call<T> {
-        T make() throws IOException;
+        T run() throws IOException;
     }
 
     private final ObjectStore store;
@@ -89,7 +89,7 @@ public final class CountingObjectStore implements ObjectStore {
     private <T> T count(Request kind, Call<T> call) throws IOException {
         requests.incrementAndGet(kind.ordinal());
         try {
-            return call.make();
+            return call.run();
         } catch (MissingObjectException | DamagedObjectException answer) {
             throw answer;
         } catch (IOException e) {

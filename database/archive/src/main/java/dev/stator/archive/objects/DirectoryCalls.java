@@ -25,7 +25,7 @@ public final class DirectoryCalls {
      * Fails at once while an earlier call for this name hangs. So one file takes one thread, and no
      * late write replaces a newer one.
      */
-    public <T> T make(String name, StoreCalls.Call<T> call) throws IOException {
+    public <T> T execute(String name, StoreCalls.Call<T> call) throws IOException {
         abandoned.values().removeIf(isRunning -> !isRunning.get());
         if (abandoned.containsKey(name) || abandoned.size() >= ABANDONED_MAX) {
             throw new IOException(
@@ -35,7 +35,7 @@ public final class DirectoryCalls {
         }
         AtomicBoolean isRunning = new AtomicBoolean();
         try {
-            return StoreCalls.make(
+            return StoreCalls.execute(
                     () -> {
                         isRunning.set(true);
                         try {

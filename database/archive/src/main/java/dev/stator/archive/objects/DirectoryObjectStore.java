@@ -146,7 +146,7 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private byte[] read(String name, long offset, OptionalInt length) throws IOException {
         try (CallBuffer buffer = new CallBuffer()) {
-            return calls.make(name, () -> fill(buffer, name, offset, length)).bytes();
+            return calls.execute(name, () -> fill(buffer, name, offset, length)).bytes();
         }
     }
 
@@ -177,7 +177,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
         ObjectNames.checkList(prefix, limit);
-        return calls.make(
+        return calls.execute(
                 prefix,
                 () -> {
                     List<Listed> found = new ArrayList<>();

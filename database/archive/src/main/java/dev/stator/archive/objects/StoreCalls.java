@@ -41,11 +41,11 @@ public final class StoreCalls {
     }
 
     /** Outside of a job's step, the call runs on this thread. */
-    public static <T> T make(Call<T> call) throws IOException {
-        return make(call, Thread.ofVirtual());
+    public static <T> T execute(Call<T> call) throws IOException {
+        return execute(call, Thread.ofVirtual());
     }
 
-    static <T> T make(Call<T> call, Thread.Builder threads) throws IOException {
+    static <T> T execute(Call<T> call, Thread.Builder threads) throws IOException {
         try {
             return OF_STEP.isBound() ? OF_STEP.get().begin(call, threads).get() : call.call();
         } catch (CancellationException | InterruptedException _) {

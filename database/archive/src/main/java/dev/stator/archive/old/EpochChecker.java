@@ -1,10 +1,10 @@
 package dev.stator.archive.old;
 
 import dev.stator.archive.compaction.UnreadableObjects;
-import dev.stator.archive.manifest.Losses;
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.manifest.TableHistory;
-import dev.stator.archive.objects.MissingPlaceException;
+import dev.stator.archive.manifest.TableLosses;
+import dev.stator.archive.objects.MissingLocationException;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.controlplane.autoadmin.context.EpochCheck;
 import dev.stator.controlplane.autoadmin.context.EpochCheck.Contents;
@@ -14,7 +14,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,59 +62,59 @@ final class EpochChecker implements AutoCloseable {
      * @param cluster the own one
      * @param clock the wall clock in microseconds
      */
-    record Setup(Place.Opener places, String cluster, long memoryBytes, LongSupplier clock) {
-        OldArchive open(Place place, OldEpoch old) {
+    record Setup(Location.Opener locations, String cluster, long memoryBytes, LongSupplier clock) {
+        OldArchive open(Location location, OldEpoch old) {
             return new OldArchive(
-                    old.cluster().equals(cluster) ? EpochFolder.of(place, old) : place,
+                    old.cluster().equals(cluster) ? EpochFolder.of(location, old) : location,
                     old,
                     memoryBytes);
         }
     }
 
-    private record Wanted(Order order, long demand) {}
+    private record CheckRequest(Order order, long request) {}
 
-    private record Located(OldEpoch where, long manifest) {}
+    private record LocatedEpoch(OldEpoch where, long manifest) {}
 
     private final Setup setup;
-    private final Set<String> sound = new HashSet<>();
-    private Predicate<String> wasSound = sound::contains;
-    private Consumer<String> onSound = sound::add;
-    private volatile Wanted wanted;
+    private final Set<String> intact = new HashSet<>();
+    private Predicate<String> wasIntact = intact::contains;
+    private Consumer<String> onIntact = intact::add;
+    private volatile CheckRequest wanted;
     private volatile EpochCheck result = EpochCheck.NONE;
     private volatile Set<String> unreadable = Set.of();
-    private Wanted begun;
-    private Optional<Located> located = Optional.empty();
-    private long demandRead;
+    private CheckRequest begun;
+    private Optional<LocatedEpoch> located = Optional.empty();
+    private long requestRead;
     private long manifestRead;
 
     /** The place of the last rounds, which knows for how long a part has been unreadable. */
-    private @Nullable Place watched;
+    private @Nullable Location monitored;
 
     private @Nullable OldArchive archive;
-    private boolean readsParts;
-    private boolean isSound;
+    private boolean readsFiles;
+    private boolean isIntact;
     private int failures;
-    private long soundSinceMicros;
+    private long intactSinceMicros;
     private long beganMicros;
     private long endedMicros;
     private long pauseMicros;
 
-    EpochChecker(Setup setup, Order order, long demand) {
+    EpochChecker(Setup setup, Order order, long request) {
         this.setup = setup;
-        wanted = new Wanted(order, demand);
+        wanted = new CheckRequest(order, request);
         begun = wanted;
     }
 
     /** See {@link OldArchive#resumeCheck}. */
     void resumeCheck(Predicate<String> earlier, Consumer<String> found) {
-        wasSound = wasSound.or(earlier);
-        onSound = onSound.andThen(found);
+        wasIntact = wasIntact.or(earlier);
+        onIntact = onIntact.andThen(found);
     }
 
     /** Returns whether that is news. */
-    boolean order(Order order, long demand) {
-        Wanted before = wanted;
-        wanted = new Wanted(order, demand);
+    boolean order(Order order, long request) {
+        CheckRequest before = wanted;
+        wanted = new CheckRequest(order, request);
         return !wanted.equals(before);
     }
 
@@ -147,15 +147,15 @@ final class EpochChecker implements AutoCloseable {
             } else if (archive.isCurrent()) {
                 finish(archive.view().orElseThrow());
             } else {
-                int soundBefore = sound.size();
+                int intactBefore = intact.size();
                 archive.step(setup.clock().getAsLong());
-                if (sound.size() > soundBefore) {
+                if (intact.size() > intactBefore) {
                     failures = 0;
-                    result = new EpochCheck(result.contents(), "", result.demandServed());
+                    result = new EpochCheck(result.contents(), "", result.servedRequest());
                 }
             }
         } catch (IOException | RuntimeException e) {
-            isSound = false;
+            isIntact = false;
             if (++failures >= ATTEMPTS) {
                 result =
                         new EpochCheck(
@@ -165,7 +165,7 @@ final class EpochChecker implements AutoCloseable {
                                                 folder(),
                                                 Objects.requireNonNullElse(
                                                         e.getMessage(), e.toString())),
-                                result.demandServed());
+                                result.servedRequest());
             }
             pause(failures < ATTEMPTS ? 0 : RETRY_MICROS);
         }
@@ -181,21 +181,21 @@ final class EpochChecker implements AutoCloseable {
     }
 
     private void begin() throws IOException {
-        Wanted before = begun;
+        CheckRequest before = begun;
         begun = wanted;
         beganMicros = setup.clock().getAsLong();
-        Optional<Located> last = located;
-        Optional<Located> next = search();
+        Optional<LocatedEpoch> last = located;
+        Optional<LocatedEpoch> next = search();
         for (int i = 1; i < ATTEMPTS && next.isEmpty(); i++) {
             next = search();
         }
-        if (!next.map(Located::where).equals(last.map(Located::where))
-                || demandRead != begun.demand()
-                || Math.abs(beganMicros - soundSinceMicros) >= PERIOD_MICROS) {
-            sound.clear();
-            soundSinceMicros = beganMicros;
-            demandRead = begun.demand();
-            isSound = false;
+        if (!next.map(LocatedEpoch::where).equals(last.map(LocatedEpoch::where))
+                || requestRead != begun.request()
+                || Math.abs(beganMicros - intactSinceMicros) >= PERIOD_MICROS) {
+            intact.clear();
+            intactSinceMicros = beganMicros;
+            requestRead = begun.request();
+            isIntact = false;
         }
         located = next;
         if (next.isEmpty()) {
@@ -203,9 +203,10 @@ final class EpochChecker implements AutoCloseable {
                     new EpochCheck.Missing(
                             "the folder %s is not in %s"
                                     .formatted(
-                                            folder(), String.join(" or ", begun.order().places()))),
+                                            folder(),
+                                            String.join(" or ", begun.order().locations()))),
                     false);
-        } else if (isSound && next.equals(last) && begun.equals(before)) {
+        } else if (isIntact && next.equals(last) && begun.equals(before)) {
             pause(ROUND_MICROS);
         } else {
             open(next.get().where());
@@ -213,16 +214,16 @@ final class EpochChecker implements AutoCloseable {
     }
 
     /** A place that does not answer may have the epoch, or a later state of it. */
-    private Optional<Located> search() throws IOException {
+    private Optional<LocatedEpoch> search() throws IOException {
         Order order = begun.order();
-        Optional<Located> best = Optional.empty();
+        Optional<LocatedEpoch> best = Optional.empty();
         IOException failure = null;
-        for (String place : order.places()) {
-            OldEpoch where = new OldEpoch(place, cluster(), order.id().epoch());
+        for (String location : order.locations()) {
+            OldEpoch where = new OldEpoch(location, cluster(), order.id().epoch());
             try {
                 long latest = latestManifest(where);
-                if (latest > best.map(Located::manifest).orElse(0L)) {
-                    best = Optional.of(new Located(where, latest));
+                if (latest > best.map(LocatedEpoch::manifest).orElse(0L)) {
+                    best = Optional.of(new LocatedEpoch(where, latest));
                 }
                 if (order.manifest() > 0 && latest >= order.manifest()) {
                     return best;
@@ -239,55 +240,56 @@ final class EpochChecker implements AutoCloseable {
 
     /** Returns zero if the place has none, or does not exist. */
     private long latestManifest(OldEpoch where) throws IOException {
-        Place place;
+        Location location;
         try {
-            place = setup.places().open(where.place());
+            location = setup.locations().open(where.location());
         } catch (IOException _) {
             return 0;
         }
         try {
             List<Long> numbers =
-                    new Manifests(place.epoch(where.cluster(), where.epoch())).numbersAbove(0);
+                    new Manifests(location.epoch(where.cluster(), where.epoch())).numbersAbove(0);
             return numbers.isEmpty() ? 0 : numbers.getLast();
-        } catch (MissingPlaceException _) {
+        } catch (MissingLocationException _) {
             return 0;
         }
     }
 
     private void open(OldEpoch where) throws IOException {
-        if (watched == null || !watched.name().equals(where.place())) {
-            Place plain = setup.places().open(where.place());
-            watched =
-                    new Place(
-                            where.place(),
+        if (monitored == null || !monitored.name().equals(where.location())) {
+            Location plain = setup.locations().open(where.location());
+            monitored =
+                    new Location(
+                            where.location(),
                             new UnreadableObjects(
                                     plain.epoch(where.cluster(), where.epoch()), setup.clock()),
                             plain.seal());
         }
-        Place.Latest latest = EpochFolder.of(watched, where).epochsOf(where.cluster()).getFirst();
+        Location.LatestState latest =
+                EpochFolder.of(monitored, where).epochsOf(where.cluster()).getFirst();
         if (latest.manifest().isEmpty()) {
             end(
                     new EpochCheck.Missing(
-                            String.valueOf(Place.withoutManifest(latest).getMessage())),
+                            String.valueOf(Location.withoutManifest(latest).getMessage())),
                     false);
             return;
         }
-        readsParts = result.contents().isPresent();
+        readsFiles = result.contents().isPresent();
         manifestRead = latest.manifest().get().head().number();
-        archive = setup.open(watched, where);
-        archive.resumeCheck(wasSound, onSound);
-        archive.readAgain(readsParts);
+        archive = setup.open(monitored, where);
+        archive.resumeCheck(wasIntact, onIntact);
+        archive.readAgain(readsFiles);
     }
 
     private void finish(OldArchive.View view) throws IOException {
         Map<TableId, Window> windows = new TreeMap<>();
         List<Loss> losses = new ArrayList<>();
         Map<Pin, String> known = new HashMap<>();
-        String here = "the folder %s in %s".formatted(folder(), view.old().place());
+        String here = "the folder %s in %s".formatted(folder(), view.old().location());
         for (TableHistory table : view.manifest().tables()) {
             Optional<Window> window = table.window(0);
             window.ifPresent(found -> windows.put(table.id(), found));
-            Losses lost = new Losses(view.manifest(), table);
+            TableLosses lost = new TableLosses(view.manifest(), table);
             losses.addAll(lost.ofWindow(0));
             if (manifestRead < begun.order().manifest() && window.isPresent()) {
                 losses.add(
@@ -298,7 +300,7 @@ final class EpochChecker implements AutoCloseable {
                                 here + " lacks its latest manifests"));
             }
             lost.ofPins().forEach((micros, cause) -> known.put(new Pin(table.id(), micros), cause));
-            table.wholePins().forEach(micros -> known.put(new Pin(table.id(), micros), ""));
+            table.intactPins().forEach(micros -> known.put(new Pin(table.id(), micros), ""));
         }
         Map<Pin, String> pins = new LinkedHashMap<>();
         Set<Pin> absentPins = new LinkedHashSet<>();
@@ -312,18 +314,18 @@ final class EpochChecker implements AutoCloseable {
         }
         var manifest =
                 new ArchiveStatus.Manifest(
-                        manifestRead, view.writtenMillis(), 0, 0, view.manifest().folded());
+                        manifestRead, view.writtenMillis(), 0, 0, view.manifest().compacted());
         Contents found =
                 new EpochCheck.Found(
                         view.old(),
-                        readsParts,
+                        readsFiles,
                         manifest,
                         windows,
                         losses,
                         pins,
                         absentPins,
                         view.manifest().sharing().ends());
-        if (readsParts) {
+        if (readsFiles) {
             end(found, losses.isEmpty() && pins.values().stream().allMatch(String::isEmpty));
         } else {
             result = new EpochCheck(Optional.of(found), "", 0);
@@ -331,15 +333,15 @@ final class EpochChecker implements AutoCloseable {
         }
     }
 
-    private void end(Contents contents, boolean isWhole) throws IOException {
-        if (watched != null && watched.store() instanceof UnreadableObjects objects) {
+    private void end(Contents contents, boolean isAllIntact) throws IOException {
+        if (monitored != null && monitored.store() instanceof UnreadableObjects objects) {
             unreadable = objects.names();
         }
-        result = new EpochCheck(Optional.of(contents), "", begun.demand());
-        isSound = isWhole;
+        result = new EpochCheck(Optional.of(contents), "", begun.request());
+        isIntact = isAllIntact;
         failures = 0;
         pause(
-                isWhole
+                isAllIntact
                         ? ROUND_MICROS
                         : Math.clamp(
                                 PAUSE_FACTOR * (setup.clock().getAsLong() - beganMicros),

@@ -35,19 +35,19 @@ public final class EpochChecks implements AutoCloseable {
     }
 
     /** See {@link dev.stator.controlplane.autoadmin.context.OldArchivePort#check}. */
-    Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand) {
+    Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long request) {
         Map<EpochCheck.Id, EpochChecker> next = new LinkedHashMap<>();
         Map<EpochCheck.Id, EpochCheck> results = new LinkedHashMap<>();
-        boolean hasNews = false;
+        boolean hasChanged = false;
         for (EpochCheck.Order order : orders) {
             EpochChecker known = checkers.get(order.id());
-            EpochChecker checker = known == null ? new EpochChecker(setup, order, demand) : known;
-            hasNews |= checker.order(order, demand) || known == null;
+            EpochChecker checker = known == null ? new EpochChecker(setup, order, request) : known;
+            hasChanged |= checker.order(order, request) || known == null;
             next.put(order.id(), checker);
             results.put(order.id(), checker.result());
         }
         checkers = next;
-        if (hasNews) {
+        if (hasChanged) {
             wake.run();
         }
         return results;
@@ -65,11 +65,12 @@ public final class EpochChecks implements AutoCloseable {
     }
 
     /** Returns the place of an epoch as its readers see it: see {@link CheckedStore}. */
-    Place placeOf(OldEpoch old) throws IOException {
-        Place place = setup.places().open(old.place());
+    Location locationOf(OldEpoch old) throws IOException {
+        Location location = setup.locations().open(old.location());
         Predicate<String> isUnreadable =
                 name -> checkers.values().stream().anyMatch(each -> each.isUnreadable(old, name));
-        return new Place(place.name(), new CheckedStore(place.store(), isUnreadable), place.seal());
+        return new Location(
+                location.name(), new CheckedStore(location.store(), isUnreadable), location.seal());
     }
 
     /** Does a bounded piece of work, and returns the milliseconds until the next step. */

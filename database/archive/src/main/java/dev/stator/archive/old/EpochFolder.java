@@ -10,11 +10,12 @@ import java.util.List;
  * epoch folds and deletes them.
  */
 record EpochFolder(ObjectStore store, String folder) implements ObjectStore {
-    static Place of(Place place, OldEpoch old) {
-        return new Place(
-                place.name(),
-                new EpochFolder(place.store(), place.epoch(old.cluster(), old.epoch()).prefix()),
-                place.seal());
+    static Location of(Location location, OldEpoch old) {
+        return new Location(
+                location.name(),
+                new EpochFolder(
+                        location.store(), location.epoch(old.cluster(), old.epoch()).prefix()),
+                location.seal());
     }
 
     @Override

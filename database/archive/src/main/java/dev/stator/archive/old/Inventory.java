@@ -1,18 +1,18 @@
 package dev.stator.archive.old;
 
-import dev.stator.archive.manifest.Losses;
 import dev.stator.archive.manifest.TableHistory;
+import dev.stator.archive.manifest.TableLosses;
 import dev.stator.archive.read.ArchiveReader;
 import dev.stator.archive.read.ArchivedItem;
 import dev.stator.archive.read.ArchivedItems;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.controlplane.autoadmin.archive.EpochHistory;
-import dev.stator.controlplane.autoadmin.archive.Verdict;
+import dev.stator.controlplane.autoadmin.archive.RestorePointVerdict;
 import dev.stator.controlplane.autoadmin.context.EpochCheck;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldBackup;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.Plan;
-import dev.stator.controlplane.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.PlanEntry;
 import dev.stator.controlplane.autoadmin.records.BackupRecords;
 import dev.stator.controlplane.autoadmin.records.EarlierEpoch;
 import dev.stator.controlplane.autoadmin.records.EpochRecord;
@@ -32,15 +32,15 @@ import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.archive.ClusterRestore.Entry;
 import dev.stator.protocol.archive.ClusterRestore.State;
 import dev.stator.protocol.archive.ClusterRestore.Summary;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.format.TimeRecord;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
 import java.time.Instant;
@@ -81,7 +81,7 @@ public final class Inventory {
     private @Nullable EpochHistory history;
 
     /** The moments at which the records of the tables are known. */
-    private final Moments system;
+    private final TimeIntervals system;
 
     /** The archive has nothing of what was asked for. Asking again does not help. */
     public static final class NotInArchiveException extends IOException {
@@ -101,17 +101,17 @@ public final class Inventory {
         this.view = view;
         this.reader = new ArchiveReader(view.epoch(), memoryBytes);
         view.manifest().tables().forEach(table -> histories.put(table.id(), table));
-        this.system = momentsOf(TableId.NONE);
+        this.system = timesOf(TableId.NONE);
     }
 
-    private Moments momentsOf(TableId table) {
-        return Moments.of(
+    private TimeIntervals timesOf(TableId table) {
+        return TimeIntervals.of(
                 Optional.ofNullable(histories.get(table)).flatMap(history -> history.window(0)));
     }
 
     /** Returns the moments to which a table can be restored. */
-    public Moments momentsOf(TableRecord record) {
-        return momentsOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
+    public TimeIntervals timesOf(TableRecord record) {
+        return timesOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
     }
 
     /**
@@ -150,8 +150,8 @@ public final class Inventory {
         if (whyClosed(record).isPresent() || record.status() == TableStatus.CREATING) {
             return false;
         }
-        Moments moments = momentsOf(record);
-        long reached = moments.isEmpty() ? sinceMillis(record.table()) : moments.latestMillis();
+        TimeIntervals times = timesOf(record);
+        long reached = times.isEmpty() ? sinceMillis(record.table()) : times.latestMillis();
         return reached + LAG_MILLIS_MAX < view.writtenMillis();
     }
 
@@ -161,7 +161,7 @@ public final class Inventory {
     private long sinceMillis(TableDescriptor table) {
         long millis = table.completeSinceMillis();
         return TimeUnit.MILLISECONDS.toMicros(millis - system.latestMillis())
-                        > Dating.SHORT_JUMP_MICROS
+                        > TimeRecord.SHORT_JUMP_MICROS
                 ? 0
                 : millis;
     }
@@ -175,7 +175,7 @@ public final class Inventory {
     public Plan plan(Optional<Long> atMillis, List<String> names) throws IOException {
         Plan plan = plan(atMillis, names, _ -> true);
         Set<TableIdentity> restored = new HashSet<>();
-        for (Planned planned : plan.entries()) {
+        for (PlanEntry planned : plan.entries()) {
             if (planned instanceof OldTable(Entry entry, TableRecord record)
                     && entry.state() == State.READY) {
                 restored.add(record.table().identity());
@@ -187,7 +187,7 @@ public final class Inventory {
     }
 
     /** A system backup that was being created stands for a table that no other entry has. */
-    private static Planned forRestore(Planned planned, Set<TableIdentity> restored) {
+    private static PlanEntry forRestore(PlanEntry planned, Set<TableIdentity> restored) {
         return planned instanceof OldBackup(Entry entry, Backup backup)
                         && entry.state() == State.LEFT_OUT
                         && backup.type() == Backup.Type.SYSTEM
@@ -219,7 +219,9 @@ public final class Inventory {
         }
         List<TableRecord> newest = tablesAt(system.latestMillis());
         List<TableRecord> chosen = chosen(newest, names);
-        long at = atMillis.orElseGet(() -> latestWhole(chosen.stream().filter(decides).toList()));
+        long at =
+                atMillis.orElseGet(
+                        () -> latestRestorable(chosen.stream().filter(decides).toList()));
         if (!system.contains(at)) {
             throw new NotInArchiveException(
                     "the archive does not have the point in time %s; its latest is %s%s"
@@ -232,7 +234,7 @@ public final class Inventory {
                                                     .map(note -> "; " + note)
                                                     .collect(Collectors.joining())));
         }
-        SortedMap<String, Planned> tables = new TreeMap<>();
+        SortedMap<String, PlanEntry> tables = new TreeMap<>();
         for (TableRecord record : chosen(tablesAt(at), names)) {
             tables.put(keyOf(record), planned(record, at));
         }
@@ -246,7 +248,7 @@ public final class Inventory {
                             "it was created after that time, at "
                                     + Instant.ofEpochMilli(createdMillis)));
         }
-        List<Planned> entries = new ArrayList<>(tables.values());
+        List<PlanEntry> entries = new ArrayList<>(tables.values());
         backups().stream()
                 .filter(old -> isChosen(old.backup().table(), names))
                 .forEach(entries::add);
@@ -275,8 +277,8 @@ public final class Inventory {
 
     private String wrongClock(TableId table, long millis) {
         TableHistory history = histories.get(table);
-        return history != null && history.clocks().refuses(Moments.microsOf(millis))
-                ? "; " + ArchivedMoments.WRONG_CLOCK
+        return history != null && history.clocks().refuses(TimeIntervals.microsOf(millis))
+                ? "; " + RestorableSpans.WRONG_CLOCK
                 : "";
     }
 
@@ -286,18 +288,18 @@ public final class Inventory {
 
     private List<Loss> damageOf(TableId table) {
         TableHistory kept = histories.get(table);
-        return kept == null ? List.of() : new Losses(view.manifest(), kept).ofWindow(0);
+        return kept == null ? List.of() : new TableLosses(view.manifest(), kept).ofWindow(0);
     }
 
     private boolean endsByDamage(TableRecord record) {
-        long nextMicros = Moments.microsOf(momentsOf(record.id()).latestMillis() + 1);
+        long nextMicros = TimeIntervals.microsOf(timesOf(record.id()).latestMillis() + 1);
         return damageOf(record.id()).stream().anyMatch(loss -> loss.toMicros() >= nextMicros);
     }
 
     /** Returns what damage takes from a moment, if any does. */
     private Optional<String> damageAt(TableId table, long micros) {
         return Optional.ofNullable(histories.get(table))
-                .map(kept -> new Losses(view.manifest(), kept))
+                .map(kept -> new TableLosses(view.manifest(), kept))
                 .filter(lost -> !lost.keysAt(micros).isEmpty())
                 .map(lost ->
                         lost.causeAt(micros)
@@ -305,23 +307,22 @@ public final class Inventory {
     }
 
     /** A damaged table does not take the sound ones back in time. */
-    private long latestWhole(List<TableRecord> tables) {
+    private long latestRestorable(List<TableRecord> tables) {
         List<TableRecord> open =
                 tables.stream().filter(record -> whyClosed(record).isEmpty()).toList();
-        List<TableRecord> sound = open.stream().filter(record -> !endsByDamage(record)).toList();
-        return system.latestWhole(
-                (sound.isEmpty() ? open : sound)
+        List<TableRecord> intact = open.stream().filter(record -> !endsByDamage(record)).toList();
+        return system.latestRestorable(
+                (intact.isEmpty() ? open : intact)
                         .stream()
                                 .map(record ->
-                                        new Moments.Need(
-                                                sinceMillis(record.table()),
-                                                momentsOf(record.id())))
+                                        new TimeIntervals.TableTimes(
+                                                sinceMillis(record.table()), timesOf(record.id())))
                                 .toList());
     }
 
     private List<TableRecord> tablesAt(long millis) throws IOException {
         return all(
-                reader.at(TableId.NONE, SystemItems.allTables(), Moments.microsOf(millis)),
+                reader.at(TableId.NONE, SystemItems.allTables(), TimeIntervals.microsOf(millis)),
                 SystemItems::decodeTable);
     }
 
@@ -337,7 +338,8 @@ public final class Inventory {
         return all(
                 lsns.isPresent()
                         ? reader.atLsn(GroupId.SYSTEM, range, lsns.get().reached())
-                        : reader.at(TableId.NONE, range, Moments.microsOf(system.latestMillis())),
+                        : reader.at(
+                                TableId.NONE, range, TimeIntervals.microsOf(system.latestMillis())),
                 decode);
     }
 
@@ -356,8 +358,8 @@ public final class Inventory {
                     new EpochHistory(
                             EpochRecord.NONE
                                     .begunBy(epoch, view.manifest().beganMicros() / 1_000, "")
-                                    .with(EarlierEpoch.Seen.NEVER, earlier),
-                            List.of(view.old().place()),
+                                    .with(EarlierEpoch.LastSeen.NEVER, earlier),
+                            List.of(view.old().location()),
                             checks);
         }
         return history;
@@ -369,7 +371,7 @@ public final class Inventory {
                 .orders(
                         newest(BackupRecords.RANGE, BackupRecords::decode).stream()
                                 .filter(backup -> isChosen(backup.table(), names))
-                                .flatMap(backup -> backup.moment().stream())
+                                .flatMap(backup -> backup.restorePoint().stream())
                                 .toList(),
                         view.writtenMillis());
     }
@@ -380,7 +382,7 @@ public final class Inventory {
                 .filter(each ->
                         !each.hasExpired(view.writtenMillis())
                                 && each.sinceMillis() <= toMillis
-                                && Moments.microsOf(Math.max(fromMillis, each.sinceMillis()))
+                                && TimeIntervals.microsOf(Math.max(fromMillis, each.sinceMillis()))
                                         <= each.untilMicros())
                 .map(each ->
                         "the restore points from %s to %s were archived in %s, with --epoch %s"
@@ -388,7 +390,7 @@ public final class Inventory {
                                         Instant.ofEpochMilli(each.sinceMillis()),
                                         Instant.ofEpochMilli(
                                                 TimeUnit.MICROSECONDS.toMillis(each.untilMicros())),
-                                        each.seen().place(),
+                                        each.seen().location(),
                                         Epoch.digits(each.epoch())));
     }
 
@@ -399,7 +401,7 @@ public final class Inventory {
         // Unlike a cluster, a single look cannot wait for a store.
         Map<EpochCheck.Id, EpochCheck> ended = new HashMap<>(checks);
         ended.replaceAll((_, check) -> check.isComplete() ? check : check.asMissing());
-        EpochHistory all = new EpochHistory(history().record(), history().places(), ended);
+        EpochHistory all = new EpochHistory(history().record(), history().locations(), ended);
         Optional<Window> present =
                 Optional.ofNullable(histories.get(record.id())).flatMap(table -> table.window(0));
         long fromMicros = promisedMicros(record);
@@ -426,65 +428,68 @@ public final class Inventory {
      * before a backup is called available.
      */
     public List<OldBackup> backups() throws IOException {
-        Set<Pin> whole = new HashSet<>();
+        Set<Pin> restorable = new HashSet<>();
         histories
                 .values()
                 .forEach(table ->
-                        table.wholePins()
-                                .forEach(micros -> whole.add(new Pin(table.id(), micros))));
+                        table.intactPins()
+                                .forEach(micros -> restorable.add(new Pin(table.id(), micros))));
         List<OldBackup> backups = new ArrayList<>();
         for (Backup backup : newest(BackupRecords.RANGE, BackupRecords::decode)) {
             if (!backup.isGone()) {
-                backups.add(planned(backup, whole));
+                backups.add(planned(backup, restorable));
             }
         }
         return backups;
     }
 
-    private OldBackup planned(Backup backup, Set<Pin> whole) throws IOException {
-        TableMoment moment = backup.moment().orElse(null);
-        if (moment == null) {
+    private OldBackup planned(Backup backup, Set<Pin> restorable) throws IOException {
+        RestorePoint restorePoint = backup.restorePoint().orElse(null);
+        if (restorePoint == null) {
             return backup.state() instanceof Backup.Lost lost
                     ? planned(backup, State.LOST, lost.cause())
                     : planned(backup, State.LEFT_OUT, BEING_CREATED);
         }
         OldEpoch here = view.old();
-        EpochCheck check = history().checkOf(moment);
-        OldEpoch place =
+        EpochCheck check = history().checkOf(restorePoint);
+        OldEpoch location =
                 check.found()
                         .map(EpochCheck.Found::where)
-                        .or(moment::old)
-                        .orElse(new OldEpoch(here.place(), here.cluster(), moment.epoch()));
+                        .or(restorePoint::old)
+                        .orElse(
+                                new OldEpoch(
+                                        here.location(), here.cluster(), restorePoint.epoch()));
         Backup adopted =
                 backup.in(
                         new Backup.Available(
-                                TableMoment.of(place, moment.table(), moment.atMicros())));
-        Pin pin = new Pin(moment.table(), moment.atMicros());
-        if (place.equals(here) && whole.contains(pin)) {
+                                RestorePoint.of(
+                                        location, restorePoint.table(), restorePoint.atMicros())));
+        Pin pin = new Pin(restorePoint.table(), restorePoint.atMicros());
+        if (location.equals(here) && restorable.contains(pin)) {
             return planned(adopted, State.READY, "");
         }
         // The record that calls it available may not have reached the archive. So a backup is
         // left out as being created only where no damage can explain that its moment is missing.
-        if (!place.equals(here)) {
-            return switch (history().verdict(moment)) {
-                case Verdict.Whole _ ->
+        if (!location.equals(here)) {
+            return switch (history().verdict(restorePoint)) {
+                case RestorePointVerdict.Intact _ ->
                         planned(
                                 adopted,
                                 State.READY,
                                 "it is stored in %s, cluster %s, epoch %s"
                                         .formatted(
-                                                place.place(),
-                                                place.cluster(),
-                                                Epoch.digits(place.epoch())));
-                case Verdict.Lost _
+                                                location.location(),
+                                                location.cluster(),
+                                                Epoch.digits(location.epoch())));
+                case RestorePointVerdict.Lost _
                         when backup.isCreating()
                                 && check.found()
                                         .filter(found -> found.absentPins().contains(pin))
                                         .isPresent()
                                 && check.found().orElseThrow().losses().isEmpty() ->
                         planned(backup, State.LEFT_OUT, BEING_CREATED);
-                case Verdict.Lost(String cause) -> planned(adopted, State.LOST, cause);
-                case Verdict.Unchecked _ ->
+                case RestorePointVerdict.Lost(String cause) -> planned(adopted, State.LOST, cause);
+                case RestorePointVerdict.Unchecked _ ->
                         planned(
                                 adopted,
                                 State.LOST,
@@ -493,16 +498,16 @@ public final class Inventory {
                                         : check.error());
             };
         }
-        Optional<String> damage = damageAt(moment.table(), moment.atMicros());
+        Optional<String> damage = damageAt(restorePoint.table(), restorePoint.atMicros());
         if (backup.isCreating() && damage.isEmpty() && view.damage().isEmpty()) {
             return planned(backup, State.LEFT_OUT, BEING_CREATED);
         }
-        TableHistory history = histories.get(moment.table());
+        TableHistory history = histories.get(restorePoint.table());
         // A deleted backup loses its pin before the archive hears that its record is gone.
         boolean isDeleted =
                 !backup.isLost()
                         && view.damage().isEmpty()
-                        && (history == null || !history.pins().contains(moment.atMicros()));
+                        && (history == null || !history.pins().contains(restorePoint.atMicros()));
         return isDeleted
                 ? planned(adopted, State.LEFT_OUT, "it was being deleted")
                 : planned(
@@ -512,8 +517,9 @@ public final class Inventory {
     private static OldBackup planned(Backup backup, State state, String detail) {
         Backup.Key key = backup.key();
         long atMillis =
-                backup.moment()
-                        .map(moment -> TimeUnit.MICROSECONDS.toMillis(moment.atMicros()))
+                backup.restorePoint()
+                        .map(restorePoint ->
+                                TimeUnit.MICROSECONDS.toMillis(restorePoint.atMicros()))
                         .orElse(0L);
         return new OldBackup(
                 new Entry(
@@ -560,10 +566,10 @@ public final class Inventory {
                         || names.contains(SystemItems.sortKey(table.accountId(), table.name())));
     }
 
-    private static void checkFound(List<String> names, List<Planned> entries)
+    private static void checkFound(List<String> names, List<PlanEntry> entries)
             throws NotInArchiveException {
         Set<String> missing = new TreeSet<>(names);
-        for (Planned planned : entries) {
+        for (PlanEntry planned : entries) {
             missing.remove(planned.entry().tableName());
             missing.remove(
                     SystemItems.sortKey(planned.entry().accountId(), planned.entry().tableName()));
@@ -591,13 +597,13 @@ public final class Inventory {
                 : Optional.empty();
     }
 
-    private Planned planned(TableRecord record, long atMillis) {
+    private PlanEntry planned(TableRecord record, long atMillis) {
         Optional<String> closed = whyClosed(record);
         if (closed.isPresent()) {
             return planned(record, State.LEFT_OUT, closed.get());
         }
-        if (momentsOf(record.id()).contains(atMillis)) {
-            return planned(record, State.READY, leftBehind(record));
+        if (timesOf(record.id()).contains(atMillis)) {
+            return planned(record, State.READY, omittedFeatures(record));
         }
         if (record.status() == TableStatus.CREATING) {
             return planned(record, State.LEFT_OUT, BEING_CREATED);
@@ -607,8 +613,8 @@ public final class Inventory {
                 State.LOST,
                 histories.containsKey(record.id())
                         ? "the archive has of it: "
-                                + momentsOf(record)
-                                + damageAt(record.id(), Moments.microsOf(atMillis))
+                                + timesOf(record)
+                                + damageAt(record.id(), TimeIntervals.microsOf(atMillis))
                                         .map(cause -> "; " + cause)
                                         .orElse("")
                                 + wrongClock(record.id(), atMillis)
@@ -616,19 +622,19 @@ public final class Inventory {
     }
 
     /** Names what an operator must set up again for a table. No archive has the triggers. */
-    private static String leftBehind(TableRecord record) {
-        List<String> parts = new ArrayList<>();
+    private static String omittedFeatures(TableRecord record) {
+        List<String> files = new ArrayList<>();
         StreamRecord stream = record.latestStream();
         if (stream != null && stream.settings().enabled()) {
-            parts.add("any triggers");
+            files.add("any triggers");
         }
         GlobalTable global = record.table().settings().global();
         if (global != null) {
             global.replicas().stream()
                     .filter(replica -> !replica.region().equals(global.region()))
-                    .forEach(replica -> parts.add("its replica in " + replica.region()));
+                    .forEach(replica -> files.add("its replica in " + replica.region()));
         }
-        return parts.isEmpty() ? "" : "without " + String.join(", ", parts);
+        return files.isEmpty() ? "" : "without " + String.join(", ", files);
     }
 
     private OldTable planned(TableRecord record, State state, String detail) {
@@ -639,7 +645,7 @@ public final class Inventory {
                         table.accountId(),
                         table.name(),
                         Optional.empty(),
-                        momentsOf(record).latestMillis(),
+                        timesOf(record).latestMillis(),
                         state,
                         detail),
                 record);
@@ -656,7 +662,7 @@ public final class Inventory {
         }
         long nameless =
                 histories.values().stream()
-                        .filter(table -> Place.isLiveTable(table) && !named.contains(table.id()))
+                        .filter(table -> Location.isLiveTable(table) && !named.contains(table.id()))
                         .count();
         if (nameless > 0 && !damage.isEmpty()) {
             damage.add(

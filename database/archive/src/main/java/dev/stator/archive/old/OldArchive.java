@@ -1,22 +1,22 @@
 package dev.stator.archive.old;
 
-import dev.stator.archive.compaction.LastFold;
+import dev.stator.archive.compaction.FinalCompaction;
 import dev.stator.archive.log.LogObjectName;
 import dev.stator.archive.manifest.Finding;
-import dev.stator.archive.manifest.Losses;
 import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.manifest.Sharing;
 import dev.stator.archive.manifest.TableHistory;
+import dev.stator.archive.manifest.TableLosses;
 import dev.stator.archive.objects.DamagedObjectException;
 import dev.stator.archive.objects.MissingObjectException;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.Layer;
-import dev.stator.archive.sortedrun.PartCheck;
+import dev.stator.archive.sortedrun.RunFileCheck;
+import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.RestorableSpans;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OldArchive implements AutoCloseable {
     /** After so many folds that a running archivist has overtaken, its manifest alone is used. */
-    private static final int FOLDS_MAX = 3;
+    private static final int COMPACTIONS_MAX = 3;
 
     private static final int MIB_SHIFT = 20;
 
@@ -70,10 +70,10 @@ public final class OldArchive implements AutoCloseable {
             List<String> damage,
             List<String> notes) {}
 
-    private final Place place;
+    private final Location location;
     private final OldEpoch old;
     private final Epoch stored;
-    private final Overlay overlay;
+    private final OverlayStore overlay;
     private final Epoch epoch;
     private final long memoryBytes;
 
@@ -86,38 +86,39 @@ public final class OldArchive implements AutoCloseable {
     /** What the checks have found, by the name of the part. */
     private final Map<String, Optional<Damage>> checked = new HashMap<>();
 
-    private final Deque<Unchecked> unchecked = new ArrayDeque<>();
-    private Predicate<String> wasSound = _ -> false;
-    private Consumer<String> onSound = _ -> {};
+    private final Deque<UncheckedFile> unchecked = new ArrayDeque<>();
+    private Predicate<String> wasIntact = _ -> false;
+    private Consumer<String> onIntact = _ -> {};
     private boolean checks;
-    private boolean hasMetDamage;
+    private boolean hasFoundDamage;
     private long checkedBytes;
     private long uncheckedBytes;
-    private int folds;
+    private int compactions;
     private long number;
 
     private Manifest published = Manifest.NONE;
     private List<String> manifestDamage = List.of();
-    private List<Place.Latest> others = List.of();
-    private @Nullable LastFold fold;
+    private List<Location.LatestState> others = List.of();
+    private @Nullable FinalCompaction compaction;
 
     private volatile boolean mustLoad = true;
     private volatile boolean isCurrent;
     private volatile String progress = "reading the manifest";
     private volatile @Nullable View view;
 
-    private record Unchecked(Layer layer, int index) {}
+    private record UncheckedFile(SortedRun sortedRun, int index) {}
 
     /**
      * @param memoryBytes what it holds, roughly
      */
-    public OldArchive(Place place, OldEpoch old, long memoryBytes) {
-        this.place = place;
+    public OldArchive(Location location, OldEpoch old, long memoryBytes) {
+        this.location = location;
         this.old = old;
         this.memoryBytes = memoryBytes;
-        stored = place.epoch(old.cluster(), old.epoch());
-        overlay = new Overlay(place.store(), new Manifests(stored).prefix(), memoryBytes / 4);
-        epoch = new Epoch(overlay, place.seal(), old.cluster(), old.epoch());
+        stored = location.epoch(old.cluster(), old.epoch());
+        overlay =
+                new OverlayStore(location.store(), new Manifests(stored).prefix(), memoryBytes / 4);
+        epoch = new Epoch(overlay, location.seal(), old.cluster(), old.epoch());
     }
 
     /**
@@ -127,18 +128,18 @@ public final class OldArchive implements AutoCloseable {
      * @param found takes the name of each part that is found sound
      */
     public void resumeCheck(Predicate<String> earlier, Consumer<String> found) {
-        wasSound = earlier;
-        onSound = found;
+        wasIntact = earlier;
+        onIntact = found;
     }
 
     /** Forgets what was read, since the archive may have changed. */
-    public void readAgain(boolean checksParts) {
-        checks = checksParts;
+    public void readAgain(boolean checksFiles) {
+        checks = checksFiles;
         checked.clear();
         suspects.clear();
         failures.clear();
         checkedBytes = 0;
-        folds = 0;
+        compactions = 0;
         mustLoad = true;
     }
 
@@ -146,7 +147,7 @@ public final class OldArchive implements AutoCloseable {
      * Takes a reader's failure, and returns whether it is about a missing or altered object that is
      * worth another check. The next view then knows of its damage.
      */
-    public boolean met(IOException failure) {
+    public boolean reportFailure(IOException failure) {
         String name =
                 switch (failure) {
                     case MissingObjectException missing -> missing.name();
@@ -156,12 +157,12 @@ public final class OldArchive implements AutoCloseable {
         if (name == null) {
             return false;
         }
-        String part = name.replace(Epoch.COPY, "");
-        if (isCurrent() && failures.merge(part, 1, Integer::sum) > Epoch.READS) {
+        String file = name.replace(Epoch.COPY, "");
+        if (isCurrent() && failures.merge(file, 1, Integer::sum) > Epoch.READS) {
             return false;
         }
         if (isCurrent()) {
-            suspects.add(part);
+            suspects.add(file);
             mustLoad = true;
         }
         return true;
@@ -203,91 +204,92 @@ public final class OldArchive implements AutoCloseable {
         if (mustLoad) {
             load();
         } else if (!unchecked.isEmpty()) {
-            checkNextPart();
-        } else if (fold == null && !isCurrent) {
-            fold = beginFold(nowMicros);
-        } else if (fold != null && !fold.step()) {
-            LastFold done = fold;
-            fold = null;
+            checkNextFile();
+        } else if (compaction == null && !isCurrent) {
+            compaction = beginCompaction(nowMicros);
+        } else if (compaction != null && !compaction.step()) {
+            FinalCompaction done = compaction;
+            compaction = null;
             finish(done);
         }
     }
 
     private void load() throws IOException {
         isCurrent = false;
-        fold = null;
-        List<Place.Latest> epochs = place.epochsOf(old.cluster());
-        Place.Latest own =
+        compaction = null;
+        List<Location.LatestState> epochs = location.epochsOf(old.cluster());
+        Location.LatestState own =
                 epochs.stream()
                         .filter(each -> each.epoch().number() == old.epoch())
                         .findFirst()
                         .orElseThrow(() ->
                                 new IOException(
-                                        place.name() + " has no folder " + stored.prefix()));
-        published = own.manifest().orElseThrow(() -> Place.withoutManifest(own));
+                                        location.name() + " has no folder " + stored.prefix()));
+        published = own.manifest().orElseThrow(() -> Location.withoutManifest(own));
         manifestDamage = own.damage();
         others = epochs.stream().filter(each -> !each.equals(own)).toList();
         unchecked.clear();
         uncheckedBytes = 0;
-        for (Layer layer : published.layers()) {
-            for (int i = 0; i < layer.parts().size(); i++) {
-                Layer.Part part = layer.parts().get(i);
-                String name = stored.nameOf(layer.id(), part.number());
+        for (SortedRun sortedRun : published.sortedRuns()) {
+            for (int i = 0; i < sortedRun.files().size(); i++) {
+                SortedRun.RunFile file = sortedRun.files().get(i);
+                String name = stored.nameOf(sortedRun.id(), file.number());
                 if (suspects.contains(name)
-                        || (!checked.containsKey(name) && (checks || part.damage().isPresent()))) {
-                    unchecked.add(new Unchecked(layer, i));
-                    uncheckedBytes += part.sizeBytes();
+                        || (!checked.containsKey(name) && (checks || file.damage().isPresent()))) {
+                    unchecked.add(new UncheckedFile(sortedRun, i));
+                    uncheckedBytes += file.sizeBytes();
                 }
             }
         }
         mustLoad = false;
     }
 
-    private void checkNextPart() throws IOException {
-        Unchecked next = unchecked.getFirst();
+    private void checkNextFile() throws IOException {
+        UncheckedFile next = unchecked.getFirst();
         progress =
                 "checking the objects: %d of %d MiB"
                         .formatted(
                                 checkedBytes >> MIB_SHIFT,
                                 (checkedBytes + uncheckedBytes) >> MIB_SHIFT);
-        Layer.Part part = next.layer().parts().get(next.index());
-        String name = stored.nameOf(next.layer().id(), part.number());
+        SortedRun.RunFile file = next.sortedRun().files().get(next.index());
+        String name = stored.nameOf(next.sortedRun().id(), file.number());
         Optional<Damage> damage = Optional.empty();
-        if (checks && part.damage().isPresent()) {
-            PartCheck.checkKey(stored, next.layer(), next.index());
+        if (checks && file.damage().isPresent()) {
+            RunFileCheck.checkKey(stored, next.sortedRun(), next.index());
         }
-        if (suspects.contains(name) || part.damage().isPresent() || !wasSound.test(name)) {
-            damage = PartCheck.damageOf(stored, next.layer(), next.index());
+        if (suspects.contains(name) || file.damage().isPresent() || !wasIntact.test(name)) {
+            damage = RunFileCheck.damageOf(stored, next.sortedRun(), next.index());
             if (damage.isEmpty()) {
-                onSound.accept(name);
+                onIntact.accept(name);
             }
         }
-        hasMetDamage |= damage.isPresent() && part.damage().isEmpty();
+        hasFoundDamage |= damage.isPresent() && file.damage().isEmpty();
         unchecked.removeFirst();
-        if (hasMetDamage && unchecked.isEmpty()) {
-            hasMetDamage = false;
+        if (hasFoundDamage && unchecked.isEmpty()) {
+            hasFoundDamage = false;
             mustLoad = true;
         }
         suspects.remove(name);
         checked.put(name, damage);
-        checkedBytes += part.sizeBytes();
-        uncheckedBytes -= part.sizeBytes();
+        checkedBytes += file.sizeBytes();
+        uncheckedBytes -= file.sizeBytes();
     }
 
-    private LastFold beginFold(long nowMicros) {
+    private FinalCompaction beginCompaction(long nowMicros) {
         progress = "applying the last log objects";
         // Each fold has a number of its own, so that no name of a layer is used twice.
         number = Math.max(number, published.head().number()) + 1;
         Manifest.Head head = new Manifest.Head(Manifest.VERSION, number, 0, nowMicros, 0, 0);
-        LastFold begun = new LastFold(epoch, published, head, memoryBytes, this::belongs);
-        for (Layer layer : published.layers()) {
-            for (int i = 0; i < layer.parts().size(); i++) {
-                Layer.Part part = layer.parts().get(i);
+        FinalCompaction begun =
+                new FinalCompaction(epoch, published, head, memoryBytes, this::belongs);
+        for (SortedRun sortedRun : published.sortedRuns()) {
+            for (int i = 0; i < sortedRun.files().size(); i++) {
+                SortedRun.RunFile file = sortedRun.files().get(i);
                 begun.checked(
-                        layer.id(),
+                        sortedRun.id(),
                         i,
                         checked.getOrDefault(
-                                stored.nameOf(layer.id(), part.number()), part.damage()));
+                                stored.nameOf(sortedRun.id(), file.number()), file.damage()));
             }
         }
         return begun;
@@ -298,7 +300,7 @@ public final class OldArchive implements AutoCloseable {
      * alone has folded some of it: another history has used the same LSNs for other entries.
      */
     private boolean belongs(LogObjectName name) {
-        return folds < FOLDS_MAX
+        return compactions < COMPACTIONS_MAX
                 && (others.isEmpty()
                         || (knows(published, name)
                                 && others.stream()
@@ -307,13 +309,13 @@ public final class OldArchive implements AutoCloseable {
     }
 
     private static boolean knows(Manifest manifest, LogObjectName name) {
-        return manifest.folded().stream()
+        return manifest.compacted().stream()
                 .filter(node -> node.node().equals(name.node()))
-                .flatMap(node -> node.runs().stream())
-                .anyMatch(run -> run.run() == name.run());
+                .flatMap(node -> node.incarnations().stream())
+                .anyMatch(incarnation -> incarnation.incarnation() == name.incarnation());
     }
 
-    private void finish(LastFold done) throws IOException {
+    private void finish(FinalCompaction done) throws IOException {
         Manifest manifest = done.finish();
         List<Finding> findings =
                 manifest.findings().stream()
@@ -322,11 +324,13 @@ public final class OldArchive implements AutoCloseable {
                                         || (isNew(finding) && finding.kind() != Kind.LATE_WRITE))
                         .toList();
         boolean mayBeOvertaken =
-                folds < FOLDS_MAX && done.unfolded() > 0 && findings.stream().anyMatch(this::isNew);
+                compactions < COMPACTIONS_MAX
+                        && done.uncompacted() > 0
+                        && findings.stream().anyMatch(this::isNew);
         if (mayBeOvertaken
                 && new Manifests(stored).numbersAbove(published.head().number()).size()
                         > manifestDamage.size()) {
-            folds++;
+            compactions++;
             mustLoad = true;
             return;
         }
@@ -339,26 +343,26 @@ public final class OldArchive implements AutoCloseable {
         var _ = new Manifests(epoch).publish(manifest);
         findings.forEach(finding -> damage.add(finding.detail()));
         for (TableHistory table : manifest.tables()) {
-            new Losses(manifest, table)
+            new TableLosses(manifest, table)
                     .ofPeriod(published.head()).stream()
-                            .map(ArchivedMoments.Loss::cause)
+                            .map(RestorableSpans.Loss::cause)
                             .filter(cause -> damage.stream().noneMatch(cause::startsWith))
                             .forEach(damage::add);
         }
-        for (Place.Latest other : others) {
+        for (Location.LatestState other : others) {
             if (other.manifest().isEmpty()) {
                 (hasEndedBefore(other.epoch()) ? notes : damage)
-                        .add(String.valueOf(Place.withoutManifest(other).getMessage()));
+                        .add(String.valueOf(Location.withoutManifest(other).getMessage()));
             }
         }
         if (done.isCutShort()) {
             damage.add(
                     "the log objects that were never compacted are too many, and the last are left out");
         }
-        long writtenMillis = Place.timeOf(published).toEpochMilli();
+        long writtenMillis = Location.timeOf(published).toEpochMilli();
         view = new View(old, epoch, manifest, writtenMillis, damage, notes);
         deleteAllBut(manifest);
-        folds = 0;
+        compactions = 0;
         isCurrent = true;
     }
 
@@ -367,7 +371,7 @@ public final class OldArchive implements AutoCloseable {
      * needs of such a one is judged backup by backup and table by table, as losses can be accepted.
      */
     private boolean hasEndedBefore(Epoch other) throws IOException {
-        Sharing.Seen seen = published.sharing().seen(other.number()).orElse(null);
+        Sharing.OtherEpoch seen = published.sharing().seen(other.number()).orElse(null);
         return seen != null
                 && seen.order() == Sharing.Order.EARLIER
                 && new Manifests(other).numbersAbove(seen.number()).isEmpty();
@@ -383,7 +387,7 @@ public final class OldArchive implements AutoCloseable {
                         "some restore points before %s are refused: %s"
                                 .formatted(
                                         Instant.EPOCH.plus(micros, ChronoUnit.MICROS),
-                                        ArchivedMoments.WRONG_CLOCK));
+                                        RestorableSpans.WRONG_CLOCK));
     }
 
     private boolean isNew(Finding finding) {
@@ -391,7 +395,7 @@ public final class OldArchive implements AutoCloseable {
                 .noneMatch(known -> known.closed().equals(finding.closed()));
     }
 
-    private List<String> notes(LastFold done, List<String> damage) throws IOException {
+    private List<String> notes(FinalCompaction done, List<String> damage) throws IOException {
         List<String> notes = new ArrayList<>();
         if (checks) {
             // The latest manifest may share the damaged section.
@@ -399,23 +403,23 @@ public final class OldArchive implements AutoCloseable {
                     .filter(bad -> !damage.contains(bad))
                     .ifPresent(bad -> notes.add(bad + "; a later manifest has replaced it"));
         }
-        if (done.unfolded() > 0) {
+        if (done.uncompacted() > 0) {
             notes.add(
                     "log objects that were not compacted yet, and are included: "
-                            + done.unfolded());
+                            + done.uncompacted());
         }
-        if (done.leftOut() > 0 && folds < FOLDS_MAX) {
+        if (done.leftOut() > 0 && compactions < COMPACTIONS_MAX) {
             notes.add(
                     "log objects that may be of another epoch, and are left out: "
                             + done.leftOut());
         }
-        for (Place.Latest other : others) {
+        for (Location.LatestState other : others) {
             other.manifest()
                     .ifPresent(manifest ->
                             notes.add(
                                     "the cluster has another history, last written %s: --epoch %s"
                                             .formatted(
-                                                    Place.timeOf(manifest),
+                                                    Location.timeOf(manifest),
                                                     Epoch.digits(other.epoch().number()))));
         }
         return notes;
@@ -437,8 +441,10 @@ public final class OldArchive implements AutoCloseable {
     private void deleteAllBut(Manifest manifest) throws IOException {
         Set<String> needed = new HashSet<>();
         String own = new Manifests(epoch).nameOf(manifest.head().number());
-        for (Layer layer : manifest.layers()) {
-            layer.parts().forEach(part -> needed.add(epoch.nameOf(layer.id(), part.number())));
+        for (SortedRun sortedRun : manifest.sortedRuns()) {
+            sortedRun
+                    .files()
+                    .forEach(file -> needed.add(epoch.nameOf(sortedRun.id(), file.number())));
         }
         for (String name : overlay.createdNames()) {
             if (!needed.contains(name) && !name.startsWith(own)) {

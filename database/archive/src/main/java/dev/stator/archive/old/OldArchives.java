@@ -2,7 +2,7 @@ package dev.stator.archive.old;
 
 import dev.stator.archive.objects.WrongKeyException;
 import dev.stator.archive.read.NotRestorableException;
-import dev.stator.archive.sortedrun.Layer;
+import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.controlplane.autoadmin.context.EpochCheck;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.model.table.OldEpoch;
@@ -37,7 +37,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     private static final long OPEN_MILLIS = 1_000;
     private static final long IDLE_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    private final Place.Opener places;
+    private final Location.Opener locations;
     private final String ownCluster;
     private final long memoryBytes;
     private final LongSupplier clock;
@@ -46,15 +46,15 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     private final EpochChecks checks;
 
     /** Both maps are guarded by this object, which no blocking call holds. */
-    private final Map<OldEpoch, Open> archives = new LinkedHashMap<>();
+    private final Map<OldEpoch, OpenArchive> archives = new LinkedHashMap<>();
 
-    private final SequencedMap<Query, Asked> queries = new LinkedHashMap<>();
+    private final SequencedMap<Query, RunningQuery> queries = new LinkedHashMap<>();
 
     /** The other epochs that the backups of queries need. Only the stepping thread uses it. */
-    private final Map<Asked, OtherFolders> folders = new LinkedHashMap<>();
+    private final Map<RunningQuery, OtherEpochs> folders = new LinkedHashMap<>();
 
     /** An open archive. But for the volatile fields, only the stepping thread uses it. */
-    private static final class Open {
+    private static final class OpenArchive {
         final OldArchive archive;
         volatile long usedMicros;
         volatile @Nullable IOException failure;
@@ -71,21 +71,21 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         boolean isRenewed;
 
         /** The command for which the archive was last read anew. */
-        @Nullable Long run;
+        @Nullable Long invocation;
 
-        Open(OldArchive archive) {
+        OpenArchive(OldArchive archive) {
             this.archive = archive;
         }
     }
 
-    private static final class Asked {
+    private static final class RunningQuery {
         final Query query;
         volatile long usedMicros;
-        volatile Survey survey = new Reading("looking for the archive");
+        volatile QueryState survey = new Reading("looking for the archive");
         @Nullable OldEpoch old;
         int failures;
 
-        Asked(Query query) {
+        RunningQuery(Query query) {
             this.query = query;
         }
     }
@@ -96,17 +96,17 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
      * @param wake makes the next step due
      */
     public OldArchives(
-            Place.Opener places,
+            Location.Opener locations,
             String ownCluster,
             long memoryBytes,
             LongSupplier clock,
             Runnable wake) {
-        this.places = places;
+        this.locations = locations;
         this.ownCluster = ownCluster;
         this.memoryBytes = memoryBytes;
         this.clock = clock;
         this.wake = wake;
-        setup = new EpochChecker.Setup(places, ownCluster, memoryBytes, clock);
+        setup = new EpochChecker.Setup(locations, ownCluster, memoryBytes, clock);
         checks = new EpochChecks(setup, wake);
     }
 
@@ -116,23 +116,23 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     @Override
-    public Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand) {
-        return checks.check(orders, demand);
+    public Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long request) {
+        return checks.check(orders, request);
     }
 
     @Override
-    public synchronized Survey survey(Query query) {
-        Asked asked = queries.remove(query);
-        if (asked == null) {
-            asked = new Asked(query);
+    public synchronized QueryState poll(Query query) {
+        RunningQuery state = queries.remove(query);
+        if (state == null) {
+            state = new RunningQuery(query);
             wake.run();
         }
-        asked.usedMicros = clock.getAsLong();
-        queries.putLast(query, asked);
+        state.usedMicros = clock.getAsLong();
+        queries.putLast(query, state);
         if (queries.size() > QUERIES_MAX) {
             queries.pollFirstEntry();
         }
-        return asked.survey;
+        return state.survey;
     }
 
     /**
@@ -141,7 +141,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
      * @throws IOException if it has none yet. The message says why
      */
     OldArchive viewed(OldEpoch old) throws IOException {
-        Open open = open(old);
+        OpenArchive open = open(old);
         Optional<EpochCheck> check = checks.resultOf(old);
         if (!check.equals(open.check)) {
             open.check = check;
@@ -149,7 +149,8 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
                     .view()
                     .filter(view ->
                             !view.damage().isEmpty()
-                                    || view.manifest().layers().stream().anyMatch(Layer::isDamaged))
+                                    || view.manifest().sortedRuns().stream()
+                                            .anyMatch(SortedRun::isDamaged))
                     .isPresent()) {
                 open.isOutdated = true;
                 wake.run();
@@ -160,7 +161,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
             throw new IOException(
                     "the archive %s: %s"
                             .formatted(
-                                    old.place(),
+                                    old.location(),
                                     failure == null
                                             ? open.archive.progress()
                                             : failure.getMessage()));
@@ -172,24 +173,24 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         wake.run();
     }
 
-    private Open open(OldEpoch old) throws IOException {
-        Open open = find(old);
+    private OpenArchive open(OldEpoch old) throws IOException {
+        OpenArchive open = find(old);
         if (open == null) {
-            open = add(old, new Open(setup.open(checks.placeOf(old), old)));
+            open = add(old, new OpenArchive(setup.open(checks.locationOf(old), old)));
             wake.run();
         }
         return open;
     }
 
-    private synchronized @Nullable Open find(OldEpoch old) {
-        Open open = archives.get(old);
+    private synchronized @Nullable OpenArchive find(OldEpoch old) {
+        OpenArchive open = archives.get(old);
         if (open != null) {
             open.usedMicros = clock.getAsLong();
         }
         return open;
     }
 
-    private synchronized Open add(OldEpoch old, Open open) throws IOException {
+    private synchronized OpenArchive add(OldEpoch old, OpenArchive open) throws IOException {
         // The cluster's earlier epochs have no log objects to fold, and hold only a manifest.
         if (!old.cluster().equals(ownCluster)
                 && archives.keySet().stream()
@@ -209,33 +210,34 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     public long step() throws IOException {
         closeUnused();
         boolean hasWorked = false;
-        for (Open open : openNow()) {
+        for (OpenArchive open : openArchives()) {
             hasWorked |= step(open);
         }
-        for (Asked asked : askedNow()) {
-            if (asked.survey instanceof Reading) {
-                hasWorked |= step(asked);
+        for (RunningQuery state : currentQueries()) {
+            if (state.survey instanceof Reading) {
+                hasWorked |= step(state);
             }
         }
-        return hasWorked ? 0 : openNow().isEmpty() ? IDLE_MILLIS : OPEN_MILLIS;
+        return hasWorked ? 0 : openArchives().isEmpty() ? IDLE_MILLIS : OPEN_MILLIS;
     }
 
-    private synchronized List<Open> openNow() {
+    private synchronized List<OpenArchive> openArchives() {
         return List.copyOf(archives.values());
     }
 
-    private synchronized List<Asked> askedNow() {
+    private synchronized List<RunningQuery> currentQueries() {
         return List.copyOf(queries.values());
     }
 
-    private boolean step(Open open) {
+    private boolean step(OpenArchive open) {
         if (open.isOutdated && open.archive.isCurrent()) {
             if (open.isRenewed) {
                 open.isOutdated = false;
                 open.isRenewed = false;
-            } else if (askedNow().stream().noneMatch(asked -> asked.survey instanceof Reading)) {
+            } else if (currentQueries().stream()
+                    .noneMatch(state -> state.survey instanceof Reading)) {
                 open.isRenewed = true;
-                open.run = null;
+                open.invocation = null;
                 open.archive.readAgain(false);
             }
         }
@@ -259,40 +261,42 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     /** Returns whether there is more to do at once. */
-    private boolean step(Asked asked) {
-        Query query = asked.query;
+    private boolean step(RunningQuery state) {
+        Query query = state.query;
         try {
-            if (asked.old == null) {
-                if (query.place().startsWith("s3:") && query.place().contains(OldEpoch.AT)) {
+            if (state.old == null) {
+                if (query.location().startsWith("s3:") && query.location().contains(OldEpoch.AT)) {
                     throw new IOException(
                             "a bucket is read at the endpoint of the nodes, and can name no other");
                 }
-                asked.old =
-                        places.open(query.place()).find(query.cluster(), query.epoch(), ownCluster);
-                Open open = open(asked.old);
-                if (!Objects.equals(open.run, query.run())) {
-                    open.run = query.run();
+                state.old =
+                        locations
+                                .open(query.location())
+                                .find(query.cluster(), query.epoch(), ownCluster);
+                OpenArchive open = open(state.old);
+                if (!Objects.equals(open.invocation, query.invocation())) {
+                    open.invocation = query.invocation();
                     open.failure = null;
                     open.failures = 0;
                     open.archive.readAgain(query.checks());
                 }
                 return true;
             }
-            return plan(asked, open(asked.old));
+            return plan(state, open(state.old));
         } catch (IOException | RuntimeException e) {
-            asked.survey = new Failed(reasonOf(e));
+            state.survey = new Failed(reasonOf(e));
             return false;
         }
     }
 
-    private boolean plan(Asked asked, Open open) throws IOException {
+    private boolean plan(RunningQuery state, OpenArchive open) throws IOException {
         IOException failure = open.failure;
         if (failure != null
                 && (failure instanceof WrongKeyException || open.failures >= FAILURES_MAX)) {
             throw failure;
         }
         if (!open.archive.isCurrent()) {
-            asked.survey =
+            state.survey =
                     new Reading(
                             open.archive.progress()
                                     + (failure == null
@@ -302,38 +306,38 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         }
         try {
             OldArchive.View view = open.archive.view().orElseThrow();
-            OtherFolders others = folders.get(asked);
+            OtherEpochs others = folders.get(state);
             if (others == null) {
                 List<EpochCheck.Order> ofBackups =
                         new Inventory(view, memoryBytes / 2, Map.of())
-                                .orders(asked.query.tables()).stream()
+                                .orders(state.query.tables()).stream()
                                         .filter(order -> !order.pins().isEmpty())
                                         .toList();
                 others =
-                        new OtherFolders(
-                                ofBackups, places, view.old().cluster(), memoryBytes, clock);
-                others.resumeCheck(_ -> !asked.query.checks(), _ -> {});
-                folders.put(asked, others);
+                        new OtherEpochs(
+                                ofBackups, locations, view.old().cluster(), memoryBytes, clock);
+                others.resumeCheck(_ -> !state.query.checks(), _ -> {});
+                folders.put(state, others);
             }
             if (others.step()) {
-                asked.survey = new Reading(others.progress());
+                state.survey = new Reading(others.progress());
                 return true;
             }
-            asked.survey =
+            state.survey =
                     new Inventory(view, memoryBytes / 2, others.results())
-                            .plan(asked.query.atMillis(), asked.query.tables());
+                            .plan(state.query.atMillis(), state.query.tables());
             return false;
         } catch (IOException e) {
-            if (open.archive.met(e) && !open.archive.isCurrent()) {
+            if (open.archive.reportFailure(e) && !open.archive.isCurrent()) {
                 return true;
             }
             if (e instanceof Inventory.NotInArchiveException
                     || e instanceof NotRestorableException
                     || e instanceof WrongKeyException
-                    || ++asked.failures >= FAILURES_MAX) {
+                    || ++state.failures >= FAILURES_MAX) {
                 throw e;
             }
-            asked.survey = new Reading("reading the list of tables; waiting: " + e.getMessage());
+            state.survey = new Reading("reading the list of tables; waiting: " + e.getMessage());
             return false;
         }
     }
@@ -346,22 +350,22 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     private void closeUnused() throws IOException {
-        List<Asked> asked = askedNow();
+        List<RunningQuery> current = currentQueries();
         for (var each : new LinkedHashMap<>(folders).entrySet()) {
-            if (!asked.contains(each.getKey())) {
+            if (!current.contains(each.getKey())) {
                 folders.remove(each.getKey());
                 each.getValue().close();
             }
         }
-        for (Open open : takeUnused(clock.getAsLong())) {
+        for (OpenArchive open : takeUnused(clock.getAsLong())) {
             open.archive.close();
         }
     }
 
-    private synchronized List<Open> takeUnused(long nowMicros) {
-        queries.values().removeIf(asked -> Math.abs(nowMicros - asked.usedMicros) > UNUSED_MICROS);
-        List<Open> unused = new ArrayList<>();
-        for (Open open : archives.values()) {
+    private synchronized List<OpenArchive> takeUnused(long nowMicros) {
+        queries.values().removeIf(state -> Math.abs(nowMicros - state.usedMicros) > UNUSED_MICROS);
+        List<OpenArchive> unused = new ArrayList<>();
+        for (OpenArchive open : archives.values()) {
             // A job holds its cursor for long, and shows itself only by its reads.
             if (open.archive.isCurrent() && open.reads != open.archive.reads()) {
                 open.reads = open.archive.reads();
@@ -378,7 +382,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     @Override
     public void close() throws IOException {
         checks.close();
-        for (Open open : openNow()) {
+        for (OpenArchive open : openArchives()) {
             open.archive.close();
         }
     }

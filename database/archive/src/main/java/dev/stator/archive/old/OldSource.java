@@ -5,7 +5,7 @@ import dev.stator.archive.jobs.ItemSource;
 import dev.stator.archive.read.NotRestorableException;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.key.KeyRange;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 
 /** Reads the moments of old archives for the worker of jobs, and passes all others on. */
@@ -25,23 +25,23 @@ public final class OldSource implements ItemSource {
     }
 
     @Override
-    public Cursor open(TableMoment moment, KeyRange range) throws IOException {
-        if (moment.old().isEmpty()) {
-            return own.open(moment, range);
+    public Cursor open(RestorePoint restorePoint, KeyRange range) throws IOException {
+        if (restorePoint.old().isEmpty()) {
+            return own.open(restorePoint, range);
         }
-        OldArchive archive = archives.viewed(moment.old().get());
+        OldArchive archive = archives.viewed(restorePoint.old().get());
         Epoch epoch = archive.view().orElseThrow().epoch();
         Cursor cursor;
         try {
-            cursor = new ArchiveSource(_ -> epoch, memoryBytes).open(moment, range);
+            cursor = new ArchiveSource(_ -> epoch, memoryBytes).open(restorePoint, range);
         } catch (IOException e) {
-            throw judged(e, archive);
+            throw classify(e, archive);
         }
         return () -> {
             try {
                 return cursor.next();
             } catch (IOException e) {
-                throw judged(e, archive);
+                throw classify(e, archive);
             }
         };
     }
@@ -50,10 +50,10 @@ public final class OldSource implements ItemSource {
      * No archivist brings a moment that is not reached yet. A bad object may hold later versions
      * only, or a running archivist may have replaced it, so the next view decides about it.
      */
-    private IOException judged(IOException failure, OldArchive archive) {
+    private IOException classify(IOException failure, OldArchive archive) {
         if (failure instanceof ItemsLostException
                 && failure.getCause() instanceof IOException cause
-                && archive.met(cause)) {
+                && archive.reportFailure(cause)) {
             archives.wake();
             return cause;
         }

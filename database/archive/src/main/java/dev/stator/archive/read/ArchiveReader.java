@@ -1,8 +1,8 @@
 package dev.stator.archive.read;
 
-import dev.stator.archive.manifest.Chain;
-import dev.stator.archive.manifest.Excerpt;
+import dev.stator.archive.manifest.ArchivedLog;
 import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.manifest.ManifestExcerpt;
 import dev.stator.archive.manifest.TableHistory;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.archive.sortedrun.Rank;
@@ -28,14 +28,14 @@ public final class ArchiveReader {
     private final LatestManifest latest;
 
     /** The chains of the manifest with the number below. */
-    private final Map<GroupId, Located> chains = new HashMap<>();
+    private final Map<GroupId, TableLog> logs = new HashMap<>();
 
     private long indexedManifest;
     private TableId indexedFrom = TableId.NONE;
 
-    private record Located(TableHistory table, Chain chain) {
-        boolean isInDoubt() {
-            return chain.span() != null && table.isInDoubt(chain.span());
+    private record TableLog(TableHistory table, ArchivedLog log) {
+        boolean isDamaged() {
+            return log.span() != null && table.isDamaged(log.span());
         }
     }
 
@@ -60,7 +60,7 @@ public final class ArchiveReader {
     }
 
     /** Returns what the last {@link #refresh} has read. */
-    public Excerpt excerpt() {
+    public ManifestExcerpt excerpt() {
         return latest.excerpt();
     }
 
@@ -77,7 +77,8 @@ public final class ArchiveReader {
                             + epoch.prefix()
                             + ". If the archive had another place before, copy that folder from there");
         }
-        Selection.Source source = (manifest, rest) -> Selection.at(manifest, table, rest, micros);
+        VersionSelection.Source source =
+                (manifest, rest) -> VersionSelection.at(manifest, table, rest, micros);
         return new ArchivedItems(epoch, memoryBytes, latest, source, range);
     }
 
@@ -89,10 +90,11 @@ public final class ArchiveReader {
      *     chain does not go back to it
      */
     public ArchivedItems atLsn(GroupId group, KeyRange range, long lsn) throws IOException {
-        Selection.Source source =
+        VersionSelection.Source source =
                 (_, rest) -> {
-                    Located found = locate(group).orElseThrow(() -> Selection.notAt(group, lsn));
-                    return Selection.atLsn(found.table(), found.chain(), rest, lsn);
+                    TableLog found =
+                            locate(group).orElseThrow(() -> VersionSelection.notAt(group, lsn));
+                    return VersionSelection.atLsn(found.table(), found.log(), rest, lsn);
                 };
         return new ArchivedItems(epoch, memoryBytes, latest, source, range);
     }
@@ -102,13 +104,13 @@ public final class ArchiveReader {
      * waits for a base.
      */
     public Optional<Lsns> lsnsOf(GroupId group) {
-        Chain chain =
-                locate(group).filter(found -> !found.isInDoubt()).map(Located::chain).orElse(null);
-        if (chain == null || chain.span() == null) {
+        ArchivedLog log =
+                locate(group).filter(found -> !found.isDamaged()).map(TableLog::log).orElse(null);
+        if (log == null || log.span() == null) {
             return Optional.empty();
         }
-        long lowest = Math.max(Rank.lsn(chain.span().floor()), chain.exactFromLsn());
-        return Optional.of(new Lsns(lowest, chain.reachedLsn()));
+        long lowest = Math.max(Rank.lsn(log.span().floor()), log.exactFromLsn());
+        return Optional.of(new Lsns(lowest, log.reachedLsn()));
     }
 
     /**
@@ -118,24 +120,23 @@ public final class ArchiveReader {
     public boolean hasLost(TableId table, GroupId group) {
         return locate(group)
                 .map(found ->
-                        found.isInDoubt()
-                                || (found.chain().span() == null && found.chain().floorMin() > 0))
+                        found.isDamaged()
+                                || (found.log().span() == null && found.log().floorMin() > 0))
                 .or(() ->
                         latest.get().table(table).map(kept -> kept.retention().exceededBytes() > 0))
                 .orElse(false);
     }
 
-    private Optional<Located> locate(GroupId group) {
+    private Optional<TableLog> locate(GroupId group) {
         Manifest manifest = latest.get();
         if (indexedManifest != manifest.head().number() || !indexedFrom.equals(excerpt().first())) {
             indexedFrom = excerpt().first();
             indexedManifest = manifest.head().number();
-            chains.clear();
+            logs.clear();
             for (TableHistory table : manifest.tables()) {
-                table.chains()
-                        .forEach(chain -> chains.put(chain.group(), new Located(table, chain)));
+                table.logs().forEach(log -> logs.put(log.group(), new TableLog(table, log)));
             }
         }
-        return Optional.ofNullable(chains.get(group));
+        return Optional.ofNullable(logs.get(group));
     }
 }

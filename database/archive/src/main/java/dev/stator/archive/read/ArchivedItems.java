@@ -4,9 +4,9 @@ import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.objects.DamagedObjectException;
 import dev.stator.archive.objects.MissingObjectException;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.LayerCursor;
-import dev.stator.archive.sortedrun.LayerKey;
-import dev.stator.archive.sortedrun.MergedLayers;
+import dev.stator.archive.sortedrun.MergingCursor;
+import dev.stator.archive.sortedrun.SortedRunCursor;
+import dev.stator.archive.sortedrun.SortedRunKey;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -18,18 +18,18 @@ public final class ArchivedItems {
     private final Epoch epoch;
     private final long memoryBytes;
     private final LatestManifest latest;
-    private final Selection.Source source;
+    private final VersionSelection.Source source;
     private final KeyRange range;
 
     private Manifest manifest;
-    private Selection selection;
-    private MergedLayers versions;
+    private VersionSelection selection;
+    private MergingCursor versions;
 
     /** The key of the last version that was read. */
     private Bytes key = Bytes.EMPTY;
 
     private PlacementKey placementKey;
-    private Selection.Ranks ranks = new Selection.Ranks(0, 0);
+    private VersionSelection.Ranks ranks = new VersionSelection.Ranks(0, 0);
 
     /** Whether the version that gives that key has been read. */
     private boolean isDecided;
@@ -38,7 +38,7 @@ public final class ArchivedItems {
             Epoch epoch,
             long memoryBytes,
             LatestManifest latest,
-            Selection.Source source,
+            VersionSelection.Source source,
             KeyRange range)
             throws NotRestorableException {
         this.epoch = epoch;
@@ -52,10 +52,10 @@ public final class ArchivedItems {
         this.versions = versionsOf(range);
     }
 
-    private MergedLayers versionsOf(KeyRange rest) {
-        Bytes from = LayerKey.of(selection.table(), rest.from());
-        Bytes end = LayerKey.endOf(selection.table(), rest);
-        return new MergedLayers(epoch, manifest.layers(), from, end, memoryBytes / 2);
+    private MergingCursor versionsOf(KeyRange rest) {
+        Bytes from = SortedRunKey.of(selection.table(), rest.from());
+        Bytes end = SortedRunKey.endOf(selection.table(), rest);
+        return new MergingCursor(epoch, manifest.sortedRuns(), from, end, memoryBytes / 2);
     }
 
     /**
@@ -91,10 +91,12 @@ public final class ArchivedItems {
     }
 
     private @Nullable ArchivedItem read() throws IOException {
-        for (LayerCursor version = versions.next(); version != null; version = versions.next()) {
+        for (SortedRunCursor version = versions.next();
+                version != null;
+                version = versions.next()) {
             if (!version.key().equals(key)) {
                 key = version.key();
-                placementKey = LayerKey.placementKey(key);
+                placementKey = SortedRunKey.placementKey(key);
                 ranks = selection.ranksOf(placementKey);
                 isDecided = false;
             }

@@ -1,7 +1,7 @@
 package dev.stator.archive.read;
 
-import dev.stator.archive.manifest.Excerpt;
 import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.manifest.ManifestExcerpt;
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.objects.DamagedObjectException;
 import dev.stator.archive.sortedrun.Epoch;
@@ -12,7 +12,7 @@ import java.util.Optional;
 /** The latest manifest that a reader has seen, or the section of it that was read last. */
 final class LatestManifest {
     private final Manifests manifests;
-    private Excerpt excerpt = Excerpt.whole(Manifest.NONE);
+    private ManifestExcerpt excerpt = ManifestExcerpt.of(Manifest.NONE);
 
     LatestManifest(Epoch epoch) {
         this.manifests = new Manifests(epoch);
@@ -22,7 +22,7 @@ final class LatestManifest {
         return excerpt.manifest();
     }
 
-    Excerpt excerpt() {
+    ManifestExcerpt excerpt() {
         return excerpt;
     }
 

@@ -23,7 +23,7 @@ public record Damage(boolean isMissing, String cause, List<Keys> lost) {
     public record Keys(Bytes from, Bytes end) {
         /** Returns a range with short bounds that has both keys, or all keys with these bounds. */
         static Keys between(Bytes first, Bytes last) {
-            return new Keys(LayerKey.bound(first), LayerKey.above(last));
+            return new Keys(SortedRunKey.bound(first), SortedRunKey.above(last));
         }
 
         boolean contains(Keys other) {
@@ -37,15 +37,18 @@ public record Damage(boolean isMissing, String cause, List<Keys> lost) {
         /** Returns those that belong to a table, if there are any. */
         public Optional<KeyRange> of(TableId table) {
             if (!overlaps(
-                    LayerKey.of(table, PlacementKey.FIRST), LayerKey.endOf(table, KeyRange.ALL))) {
+                    SortedRunKey.of(table, PlacementKey.FIRST),
+                    SortedRunKey.endOf(table, KeyRange.ALL))) {
                 return Optional.empty();
             }
             return Optional.of(
                     new KeyRange(
-                            LayerKey.table(from).equals(table)
-                                    ? LayerKey.placementKey(from)
+                            SortedRunKey.table(from).equals(table)
+                                    ? SortedRunKey.placementKey(from)
                                     : PlacementKey.FIRST,
-                            LayerKey.table(end).equals(table) ? LayerKey.placementKey(end) : null));
+                            SortedRunKey.table(end).equals(table)
+                                    ? SortedRunKey.placementKey(end)
+                                    : null));
         }
     }
 }

@@ -22,13 +22,17 @@ public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long numb
     }
 
     /** Returns what the names of the parts of all layers begin with. */
-    public String layersPrefix() {
+    public String sortedRunsPrefix() {
         return prefix() + "layers/";
     }
 
     /** Returns what the names of a layer's parts begin with. */
-    public String prefixOf(Layer.Id layer) {
-        return layersPrefix() + digits(layer.manifest()) + "-" + digits(layer.serial()) + "/";
+    public String prefixOf(SortedRun.Id sortedRun) {
+        return sortedRunsPrefix()
+                + digits(sortedRun.manifest())
+                + "-"
+                + digits(sortedRun.serial())
+                + "/";
     }
 
     /**
@@ -38,8 +42,8 @@ public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long numb
         return new Epoch(store, seal.quick(), cluster, number);
     }
 
-    public String nameOf(Layer.Id layer, int part) {
-        return prefixOf(layer) + HexFormat.of().toHexDigits(part);
+    public String nameOf(SortedRun.Id sortedRun, int file) {
+        return prefixOf(sortedRun) + HexFormat.of().toHexDigits(file);
     }
 
     /** Returns a number as names have it, so that names sort as their numbers do. */

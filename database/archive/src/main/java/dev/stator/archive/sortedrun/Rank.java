@@ -12,7 +12,7 @@ public final class Rank {
         return 2 * lsn;
     }
 
-    public static long ofBase(long lsn) {
+    public static long ofFullCopy(long lsn) {
         return 2 * lsn + 1;
     }
 
@@ -20,7 +20,7 @@ public final class Rank {
         return rank >>> 1;
     }
 
-    public static boolean isOfBase(long rank) {
+    public static boolean isOfFullCopy(long rank) {
         return (rank & 1) == 1;
     }
 
@@ -29,6 +29,6 @@ public final class Rank {
      * it. Items of other bases never count, so an unfinished or a wrong base does no harm.
      */
     public static boolean counts(long rank, long floor) {
-        return isOfBase(rank) ? rank == floor : rank > floor;
+        return isOfFullCopy(rank) ? rank == floor : rank > floor;
     }
 }

@@ -4,10 +4,10 @@ import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
@@ -26,17 +26,17 @@ public final class EntryRecords {
         }
         BinaryReader reader = new BinaryReader(entry.payload());
         Command command = CommandCodec.read(reader);
-        Dating dating = CommandCodec.readDating(reader);
+        TimeRecord timeRecord = CommandCodec.readTimeRecord(reader);
         if (command instanceof Command.SplitOff split) {
             return new ArchiveRecord.Split(group, table, entry.lsn(), split.child(), split.range());
         }
         List<Command.Change> changes = changesOf(command);
-        List<Version> versions = new ArrayList<>(changes.size());
+        List<ItemVersion> versions = new ArrayList<>(changes.size());
         for (Command.Change change : changes) {
-            Version version = versionOf(change);
-            versions.add(dating.isPresent() ? version.at(dating.micros()) : version);
+            ItemVersion version = versionOf(change);
+            versions.add(timeRecord.isPresent() ? version.at(timeRecord.micros()) : version);
         }
-        return new ArchiveRecord.Entry(group, table, entry.lsn(), versions, dating);
+        return new ArchiveRecord.Entry(group, table, entry.lsn(), versions, timeRecord);
     }
 
     /** Returns the changes of a table's items. Global indexes are rebuilt, and not archived. */
@@ -54,7 +54,7 @@ public final class EntryRecords {
                     Command.ExpiriesChanged _,
                     Command.TableDefined _,
                     Command.TombstonePurged _,
-                    Command.RecordsTrimmed _,
+                    Command.RecordsTruncated _,
                     Command.RecordsInLog _,
                     Command.IndexChanges _,
                     Command.SplitOff _,
@@ -65,12 +65,12 @@ public final class EntryRecords {
         };
     }
 
-    private static Version versionOf(Command.Change change) {
+    private static ItemVersion versionOf(Command.Change change) {
         return switch (change) {
             case Command.Change.Put(var key, var item) ->
-                    new Version(key, item.timestampMicros(), Bytes.wrap(item.bytes()));
+                    new ItemVersion(key, item.timestampMicros(), Bytes.wrap(item.bytes()));
             case Command.Change.Delete(var key, long timestampMicros) ->
-                    new Version(key, timestampMicros, null);
+                    new ItemVersion(key, timestampMicros, null);
         };
     }
 }

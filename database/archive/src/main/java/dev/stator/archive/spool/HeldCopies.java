@@ -4,7 +4,7 @@ import dev.stator.archive.log.Digests;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Digest;
+import dev.stator.protocol.format.ArchiveRecord.EntriesDigest;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -33,32 +33,33 @@ import java.util.concurrent.atomic.AtomicInteger;
  *       are uploaded.
  * </ul>
  *
- * The uploader's thread owns it, but for {@link #obey} and {@link #groups}.
+ * The uploader's thread owns it, but for {@link #apply} and {@link #groups}.
  */
 final class HeldCopies {
     /** The copies in one file. */
-    static final class Held {
+    static final class HeldFile {
         private final SpoolFile file;
         private final long dueNanos;
 
         /** The stretches of consecutive entries that the archive may still need. */
-        private final NavigableMap<GroupId, List<Digest>> stretches = new TreeMap<>();
+        private final NavigableMap<GroupId, List<EntriesDigest>> ranges = new TreeMap<>();
 
         private long neededEntries;
 
-        Held(SpoolFile file, long dueNanos) {
+        HeldFile(SpoolFile file, long dueNanos) {
             this.file = file;
             this.dueNanos = dueNanos;
         }
 
         void add(ArchiveRecord entry) {
-            List<Digest> known = stretches.computeIfAbsent(entry.group(), _ -> new ArrayList<>());
-            Digest next = Digests.recordOf(entry);
+            List<EntriesDigest> known =
+                    ranges.computeIfAbsent(entry.group(), _ -> new ArrayList<>());
+            EntriesDigest next = Digests.recordOf(entry);
             if (!known.isEmpty() && known.getLast().lsn() + 1 == entry.lsn()) {
-                Digest last = known.removeLast();
+                EntriesDigest last = known.removeLast();
                 long digest = Digests.join(last.digest(), next.digest());
                 next =
-                        new Digest(
+                        new EntriesDigest(
                                 last.group(), last.table(), next.lsn(), last.entries() + 1, digest);
             }
             known.add(next);
@@ -66,7 +67,7 @@ final class HeldCopies {
         }
 
         boolean isEmpty() {
-            return stretches.isEmpty();
+            return ranges.isEmpty();
         }
 
         SpoolFile file() {
@@ -76,29 +77,29 @@ final class HeldCopies {
         /** Returns the groups that have no entry here above their given LSN. */
         private List<GroupId> groupsWithin(Map<GroupId, Long> lsns) {
             List<GroupId> within = new ArrayList<>();
-            stretches.forEach((group, known) -> {
+            ranges.forEach((group, known) -> {
                 Long lsn = lsns.get(group);
-                if (lsn != null && known.stream().allMatch(stretch -> stretch.lsn() <= lsn)) {
+                if (lsn != null && known.stream().allMatch(range -> range.lsn() <= lsn)) {
                     within.add(group);
                 }
             });
             return within;
         }
 
-        private List<Digest> settle(GroupId group) {
-            List<Digest> settled = stretches.getOrDefault(group, List.of());
-            stretches.remove(group);
-            settled.forEach(stretch -> neededEntries -= stretch.entries());
-            return settled;
+        private List<EntriesDigest> release(GroupId group) {
+            List<EntriesDigest> released = ranges.getOrDefault(group, List.of());
+            ranges.remove(group);
+            released.forEach(range -> neededEntries -= range.entries());
+            return released;
         }
     }
 
     /** The copies of some groups in one file, which are to be uploaded now. */
-    record Due(Held held, Set<GroupId> groups) {}
+    record DueCopies(HeldFile held, Set<GroupId> groups) {}
 
     private final Spool spool;
-    private final ArrayDeque<Held> files = new ArrayDeque<>();
-    private volatile Optional<ArchiveOrders.Folded> folded = Optional.empty();
+    private final ArrayDeque<HeldFile> files = new ArrayDeque<>();
+    private volatile Optional<ArchiveOrders.CompactedLogs> compacted = Optional.empty();
     private volatile List<GroupId> groups = List.of();
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -107,15 +108,15 @@ final class HeldCopies {
     }
 
     /** Returns whether the orders have news. */
-    boolean obey(ArchiveOrders orders) {
-        boolean isNew = !orders.folded().equals(folded);
-        folded = orders.folded();
+    boolean apply(ArchiveOrders orders) {
+        boolean isNew = !orders.compacted().equals(compacted);
+        compacted = orders.compacted();
         turn.incrementAndGet();
         return isNew;
     }
 
     boolean areAllowed() {
-        return folded.isPresent();
+        return compacted.isPresent();
     }
 
     /** Returns the groups that the next report asks about. */
@@ -126,33 +127,34 @@ final class HeldCopies {
         return all.subList(first, Math.min(all.size(), first + ArchiveReport.HELD_MAX));
     }
 
-    void add(Held held) throws IOException {
-        groups = groupsWith(held.stretches.keySet()); // First, so no report is without the file.
+    void add(HeldFile held) throws IOException {
+        groups = groupsWith(held.ranges.keySet()); // First, so no report is without the file.
         spool.hold(held.file);
         files.add(held);
     }
 
     private List<GroupId> groupsWith(Set<GroupId> more) {
         Set<GroupId> all = new TreeSet<>(more);
-        files.forEach(held -> all.addAll(held.stretches.keySet()));
+        files.forEach(held -> all.addAll(held.ranges.keySet()));
         return List.copyOf(all);
     }
 
     private Map<GroupId, Long> reached() {
         Map<GroupId, Long> reached = new HashMap<>();
-        folded.ifPresent(told -> told.groups().forEach(it -> reached.put(it.group(), it.lsn())));
+        compacted.ifPresent(compactedLsns ->
+                compactedLsns.groups().forEach(it -> reached.put(it.group(), it.lsn())));
         return reached;
     }
 
     /** Replaces the copies that the archivist would discard by their digests. */
-    void dropFolded() throws IOException {
+    void dropCompacted() throws IOException {
         Map<GroupId, Long> reached = reached();
-        for (Held held : files) {
+        for (HeldFile held : files) {
             for (GroupId group : held.groupsWithin(reached)) {
-                held.settle(group).forEach(spool::give);
+                held.release(group).forEach(spool::give);
             }
         }
-        for (Held held : List.copyOf(files)) {
+        for (HeldFile held : List.copyOf(files)) {
             if (held.isEmpty()) {
                 spool.release(held.file, held.neededEntries);
                 files.remove(held);
@@ -166,25 +168,26 @@ final class HeldCopies {
      *
      * @param ledGroups those of the file that is uploaded next
      */
-    Optional<Due> due(long nowNanos, Set<GroupId> ledGroups) {
+    Optional<DueCopies> due(long nowNanos, Set<GroupId> ledGroups) {
         boolean mayHold = areAllowed() && !spool.holdsTooMuch();
         Map<GroupId, Long> reached = reached();
-        for (Held held : files) {
-            Set<GroupId> due = new TreeSet<>(held.stretches.keySet());
+        for (HeldFile held : files) {
+            Set<GroupId> due = new TreeSet<>(held.ranges.keySet());
             if (mayHold && nowNanos - held.dueNanos < 0) {
                 due.removeIf(group ->
                         !ledGroups.contains(group)
-                                && reached.getOrDefault(group, 0L) != ArchiveOrders.Reached.HOLE);
+                                && reached.getOrDefault(group, 0L)
+                                        != ArchiveOrders.CompactedLsn.HOLE);
             }
             if (!due.isEmpty()) {
-                return Optional.of(new Due(held, due));
+                return Optional.of(new DueCopies(held, due));
             }
         }
         return Optional.empty();
     }
 
-    void uploaded(Due due) {
-        due.groups().forEach(due.held()::settle);
+    void uploaded(DueCopies due) {
+        due.groups().forEach(due.held()::release);
     }
 
     long nanosUntilDue(long nowNanos) {

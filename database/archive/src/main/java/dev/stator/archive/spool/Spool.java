@@ -49,21 +49,21 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     private sealed interface Queued {}
 
     /** Ends the write that has this number. A write that has failed leaves its end behind. */
-    private record End(long write) implements Queued {}
+    private record WriteEnd(long write) implements Queued {}
 
-    private sealed interface Given extends Queued {
+    private sealed interface QueuedData extends Queued {
         long bytes();
     }
 
     private record QueuedEntry(GroupId group, long tableId, LogEntry entry, boolean leads)
-            implements Given {
+            implements QueuedData {
         @Override
         public long bytes() {
             return OVERHEAD_BYTES + entry.payload().length;
         }
     }
 
-    private record QueuedRecord(ArchiveRecord record, long bytes) implements Given {}
+    private record QueuedRecord(ArchiveRecord record, long bytes) implements QueuedData {}
 
     private final SpoolHost host;
     private final SpoolOptions options;
@@ -74,7 +74,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     private final AtomicBoolean isWriteWanted = new AtomicBoolean();
 
     /** Whether a loss was told since the last upload. */
-    private final AtomicBoolean isLossTold = new AtomicBoolean();
+    private final AtomicBoolean isLossReported = new AtomicBoolean();
 
     /** The tables of the last orders, or null before the first. The files may lag behind. */
     private volatile SpoolState.@Nullable Tables ordered;
@@ -117,7 +117,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     }
 
     /** Takes the choice of tables from the orders. The next write makes it durable. */
-    void obey(ArchiveOrders orders) {
+    void apply(ArchiveOrders orders) {
         ordered = SpoolState.Tables.of(orders);
         if (hasUnwrittenTables()) {
             wantWrite();
@@ -142,8 +142,8 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     public void give(ArchiveRecord record) {
 
         long bytes = OVERHEAD_BYTES;
-        if (record instanceof ArchiveRecord.BasePage page) {
-            for (ArchiveRecord.Version version : page.versions()) {
+        if (record instanceof ArchiveRecord.FullCopyPage page) {
+            for (ArchiveRecord.ItemVersion version : page.versions()) {
                 bytes += OVERHEAD_BYTES + version.key().bytes().size();
                 bytes += version.item() == null ? 0 : version.item().size();
             }
@@ -151,7 +151,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         offer(new QueuedRecord(record, bytes));
     }
 
-    private void offer(Given queued) {
+    private void offer(QueuedData queued) {
         if (queuedBytes.get() >= options.queuedBytesMax()) {
             lose(queued.bytes(), "its disk does not keep up");
         } else {
@@ -159,7 +159,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         }
     }
 
-    private void add(Given queued) {
+    private void add(QueuedData queued) {
         queue.add(queued);
         if (queuedBytes.addAndGet(queued.bytes()) >= options.blockBytes()) {
             wantWrite();
@@ -174,7 +174,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
 
     private void lose(long bytes, String reason) {
         lostBytes.addAndGet(bytes);
-        if (isLossTold.compareAndSet(false, true)) {
+        if (isLossReported.compareAndSet(false, true)) {
             host.lost("the upload queue drops changes for the archive, because " + reason);
         }
     }
@@ -183,7 +183,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     public boolean hasRoomForBase() {
         long takenBytes = files.status().bytes();
         return queuedBytes.get() < Math.max(options.blockBytes(), options.fileBytes() / 2)
-                && takenBytes <= options.bytesBeforeBase(takenBytes, host.spareBytes());
+                && takenBytes <= options.bytesBeforeFullCopy(takenBytes, host.spareBytes());
     }
 
     @Override
@@ -208,7 +208,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         if (isClosed) {
             return;
         }
-        files.giveWay();
+        files.freeSpace();
         writeTables();
         if (!queue.isEmpty()) {
             writeQueued();
@@ -227,15 +227,15 @@ public final class Spool implements SpoolIntake, AutoCloseable {
 
     /** Writes what is queued now and no more, so that busy shards do not prolong a flush. */
     private void writeQueued() {
-        End end = new End(++writes);
+        WriteEnd end = new WriteEnd(++writes);
         queue.add(end);
         BinaryWriter block = new BinaryWriter(options.blockBytes());
         long takenBytes = 0;
         try {
             for (Queued next = queue.remove(); !end.equals(next); next = queue.remove()) {
-                if (next instanceof Given given) {
-                    takenBytes += given.bytes();
-                    encode(given, block);
+                if (next instanceof QueuedData data) {
+                    takenBytes += data.bytes();
+                    encode(data, block);
                 }
                 if (block.size() >= options.blockBytes()) {
                     append(block, takenBytes);
@@ -250,7 +250,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         }
     }
 
-    private void encode(Given queued, BinaryWriter block) {
+    private void encode(QueuedData queued, BinaryWriter block) {
         ArchiveRecord record;
         try {
             record =
@@ -273,10 +273,10 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     }
 
     /** A mark, a split or a base must not reach the archivist before the entries below it. */
-    private static boolean needsEntriesBefore(Given queued, ArchiveRecord record) {
+    private static boolean needsEntriesBefore(QueuedData queued, ArchiveRecord record) {
         return record instanceof ArchiveRecord.Entry
                 ? queued instanceof QueuedEntry entry && entry.leads()
-                : !(record instanceof ArchiveRecord.Digest);
+                : !(record instanceof ArchiveRecord.EntriesDigest);
     }
 
     private void append(BinaryWriter block, long takenBytes) {
@@ -326,7 +326,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
             if (!isDamaged && file.failsFor(host.wallClockMillis()) < UNREADABLE_MILLIS_MAX) {
                 throw e;
             }
-            if (isDamaged && file.isOfEarlierRun()) {
+            if (isDamaged && file.isRecovered()) {
                 host.lost(
                         "the upload queue skips what a crash or damage has torn: "
                                 + e.getMessage());
@@ -342,7 +342,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     synchronized void uploaded(Uploaded object) throws IOException {
         checkOpen();
         files.changeState(state -> state.with(object));
-        isLossTold.set(false);
+        isLossReported.set(false);
     }
 
     /** Deletes a file whose first bytes are in a log object. */

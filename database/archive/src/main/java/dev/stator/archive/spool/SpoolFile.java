@@ -38,7 +38,7 @@ final class SpoolFile {
     private final Disk disk;
     private final long number;
     private final long createdMillis;
-    private final boolean isOfEarlierRun;
+    private final boolean isRecovered;
     private final Set<GroupId> ledGroups = new HashSet<>();
     private boolean isHeld;
     private boolean isDeleted;
@@ -48,11 +48,11 @@ final class SpoolFile {
     private long skippedBytes;
     private OptionalLong failedAtMillis = OptionalLong.empty();
 
-    private SpoolFile(Disk disk, long number, long createdMillis, boolean isOfEarlierRun) {
+    private SpoolFile(Disk disk, long number, long createdMillis, boolean isRecovered) {
         this.disk = disk;
         this.number = number;
         this.createdMillis = createdMillis;
-        this.isOfEarlierRun = isOfEarlierRun;
+        this.isRecovered = isRecovered;
     }
 
     static SpoolFile create(Disk disk, long number, long nowMillis) throws IOException {
@@ -105,8 +105,8 @@ final class SpoolFile {
     }
 
     /** Returns whether a crash may have torn the file's end. */
-    boolean isOfEarlierRun() {
-        return isOfEarlierRun;
+    boolean isRecovered() {
+        return isRecovered;
     }
 
     long sizeBytes() {

@@ -28,16 +28,16 @@ final class SpoolFiles {
     record Status(long bytes, long oldestMillis) {}
 
     /** Is told of each loss. */
-    interface Losses {
+    interface LossListener {
         void lost(long bytes, String reason);
     }
 
     /** Held files may take one part in so many of the spool. */
-    private static final int HELD_PART = 4;
+    private static final int HELD_DIVISOR = 4;
 
     private final SpoolHost host;
     private final SpoolOptions options;
-    private final Losses losses;
+    private final LossListener losses;
 
     /** Only the last one may be open. */
     private final ArrayDeque<SpoolFile> files = new ArrayDeque<>();
@@ -52,7 +52,7 @@ final class SpoolFiles {
     private volatile SpoolState state = SpoolState.EMPTY;
     private volatile Status status = new Status(0, 0);
 
-    SpoolFiles(SpoolHost host, SpoolOptions options, Losses losses) {
+    SpoolFiles(SpoolHost host, SpoolOptions options, LossListener losses) {
         this.host = host;
         this.options = options;
         this.losses = losses;
@@ -161,7 +161,7 @@ final class SpoolFiles {
 
     /** Returns whether held files take room that an outage of the object store would need. */
     boolean holdsTooMuch() {
-        return heldBytes > allowedBytes() / HELD_PART;
+        return heldBytes > allowedBytes() / HELD_DIVISOR;
     }
 
     /** Sets the oldest file aside. */
@@ -176,7 +176,7 @@ final class SpoolFiles {
     /**
      * Deletes files while the disk needs their room: held ones, which are spare, then the newest.
      */
-    void giveWay() {
+    void freeSpace() {
         long allowedBytes = allowedBytes();
         while (takenBytes() > allowedBytes && !held.isEmpty()) {
             losses.lost(held.getLast().sizeBytes(), "it is limited to " + allowedBytes + " bytes");

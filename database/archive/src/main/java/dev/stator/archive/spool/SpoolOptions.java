@@ -15,7 +15,7 @@ public record SpoolOptions(boolean spoolsAll, int fileBytes, long queuedBytesMax
     private static final int BLOCK_BYTES_MAX = 256 << 10;
 
     /** The files of this size that may wait before a base pauses. */
-    private static final int FILES_BEFORE_BASE = 4;
+    private static final int FILES_BEFORE_FULL_COPY = 4;
 
     /** The files that a full disk leaves to the spool, so that uploads can go on. */
     private static final int FILES_ON_FULL_DISK = 2;
@@ -36,9 +36,10 @@ public record SpoolOptions(boolean spoolsAll, int fileBytes, long queuedBytesMax
     }
 
     /** Returns how much may wait before a base pauses; see {@link #allowedBytes}. */
-    long bytesBeforeBase(long takenBytes, long spareBytes) {
+    long bytesBeforeFullCopy(long takenBytes, long spareBytes) {
         return Math.min(
-                allowedBytes(takenBytes, spareBytes) / 2, (long) FILES_BEFORE_BASE * fileBytes);
+                allowedBytes(takenBytes, spareBytes) / 2,
+                (long) FILES_BEFORE_FULL_COPY * fileBytes);
     }
 
     /**

@@ -49,9 +49,9 @@ record SpoolState(Tables tables, List<Uploaded> uploads) {
 
     SpoolState with(Uploaded last) {
         List<Uploaded> all = new ArrayList<>(uploads);
-        all.removeIf(each -> each.run() == last.run());
+        all.removeIf(each -> each.incarnation() == last.incarnation());
         all.add(last);
-        int first = Math.max(0, all.size() - ArchiveReport.RUNS_MAX);
+        int first = Math.max(0, all.size() - ArchiveReport.INCARNATIONS_MAX);
         return new SpoolState(tables, List.copyOf(all.subList(first, all.size())));
     }
 
@@ -63,7 +63,7 @@ record SpoolState(Tables tables, List<Uploaded> uploads) {
         tables.ids().stream().sorted().forEach(writer::writeVarint);
         writer.writeVarint(uploads.size());
         for (Uploaded each : uploads) {
-            writer.writeFixed64(each.run());
+            writer.writeFixed64(each.incarnation());
             writer.writeVarint(each.sequence());
         }
         return writer.toByteArray();

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Uploader {
     /** How long a round waits for the marks of a shard. */
-    static final long MARKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    static final long WATERMARKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /**
      * How long a file is held, from its creation on. The leader uploads its last entry within two
@@ -61,32 +61,33 @@ public final class Uploader {
      * Where and when the node uploads.
      *
      * @param cluster see {@link LogObjectName}
-     * @param run the random name of the node's present run
+     * @param incarnation the random name of the node's present run
      */
     public record Setup(
             ObjectStore store,
             BlockSeal seal,
             String cluster,
             NodeId node,
-            long run,
+            long incarnation,
             long periodNanos,
-            long settleLagMicros) {}
+            long closeLagMicros) {}
 
     /** A shard of the node. Each call becomes an event on its thread. */
     public interface Shard {
         /** Has the shard's leaders give their marks, and then runs the completion. */
-        void mark(Marks.Order order, Runnable then);
+        void collectWatermarks(Marks.Order order, Runnable then);
 
-        void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener);
+        void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener);
     }
 
-    private record Demand(long number, List<TableId> tables) {}
+    private record UploadRequest(long number, List<TableId> tables) {}
 
     /** A round that waits for marks. */
-    private record Marking(long demand, long deadlineNanos, AtomicInteger shardsLeft) {}
+    private record WatermarkRound(long request, long deadlineNanos, AtomicInteger shardsLeft) {}
 
     /** A round that waits for the upload of the files up to a number. */
-    private record Sealed(long demand, List<ArchiveOrders.Base> bases, long lastFile) {}
+    private record SealedRound(
+            long request, List<ArchiveOrders.FullCopyOrder> fullCopies, long lastFile) {}
 
     private interface Upload {
         void run() throws IOException;
@@ -96,18 +97,18 @@ public final class Uploader {
     private final SpoolHost host;
     private final Setup setup;
     private final List<? extends Shard> shards;
-    private final BaseOrders bases = new BaseOrders();
+    private final FullCopyOrders fullCopies = new FullCopyOrders();
     private final HeldCopies copies;
 
-    private volatile Demand demand = new Demand(0, List.of());
-    private volatile long demandServed;
+    private volatile UploadRequest request = new UploadRequest(0, List.of());
+    private volatile long servedRequest;
     private volatile String lastError = "";
 
-    private @Nullable Marking marking;
-    private @Nullable Sealed sealed;
-    private boolean hasUnsealedMarks;
-    private long demandMarked;
-    private long markAtNanos;
+    private @Nullable WatermarkRound round;
+    private @Nullable SealedRound sealed;
+    private boolean hasUnsealedWatermarks;
+    private long requestCollected;
+    private long watermarkAtNanos;
     private long sequence;
 
     public Uploader(
@@ -117,39 +118,39 @@ public final class Uploader {
         this.setup = setup;
         this.shards = shards;
         this.copies = new HeldCopies(spool);
-        this.markAtNanos = nowNanos + setup.periodNanos();
+        this.watermarkAtNanos = nowNanos + setup.periodNanos();
     }
 
     /** Takes the present orders. One thread at a time calls it. */
-    public void obey(ArchiveOrders orders) {
-        spool.obey(orders);
-        if (copies.obey(orders)) {
+    public void apply(ArchiveOrders orders) {
+        spool.apply(orders);
+        if (copies.apply(orders)) {
             host.wantsUpload();
         }
-        if (bases.become(orders.bases())) {
+        if (fullCopies.update(orders.fullCopies())) {
             for (int i = 0; i < shards.size(); i++) {
                 int index = i;
-                List<ArchiveOrders.Base> own =
-                        orders.bases().stream()
+                List<ArchiveOrders.FullCopyOrder> own =
+                        orders.fullCopies().stream()
                                 .filter(order -> order.group().shard(shards.size()) == index)
                                 .toList();
-                shards.get(i).orderBases(own, this::onBaseRead);
+                shards.get(i).orderFullCopies(own, this::onFullCopyRead);
             }
         }
-        if (orders.demand() != 0 && orders.demand() != demand.number()) {
-            demand = new Demand(orders.demand(), orders.demanded());
+        if (orders.uploadRequest() != 0 && orders.uploadRequest() != request.number()) {
+            request = new UploadRequest(orders.uploadRequest(), orders.requestedTables());
             host.wantsUpload();
         }
     }
 
-    private void onBaseRead(ArchiveOrders.Base order, boolean isWhole) {
-        bases.read(order, isWhole);
+    private void onFullCopyRead(ArchiveOrders.FullCopyOrder order, boolean isComplete) {
+        fullCopies.read(order, isComplete);
         host.wantsUpload();
     }
 
     public ArchiveReport report() {
-        long served = demandServed; // These first: the uploads must include what they tell of.
-        var underWay = bases.underWay();
+        long served = servedRequest; // These first: the uploads must include what they tell of.
+        var underWay = fullCopies.underWay();
         SpoolFiles.Status status = spool.status();
         List<GroupId> heldGroups = copies.groups();
         long ageMillis =
@@ -161,7 +162,7 @@ public final class Uploader {
                 served,
                 underWay,
                 new ArchiveReport.Spool(status.bytes(), ageMillis, spool.lostBytes(), lastError),
-                ArchiveReport.Doubts.NONE,
+                ArchiveReport.ScrubRequests.NONE,
                 heldGroups);
     }
 
@@ -172,19 +173,19 @@ public final class Uploader {
      * @throws IOException if the upload has failed; the caller repeats the step after a pause
      */
     public long step(long nowNanos) throws IOException {
-        mark(nowNanos);
+        collectWatermarks(nowNanos);
         sealRound();
-        copies.dropFolded();
+        copies.dropCompacted();
         Optional<SpoolFile> file = spool.oldestSealed();
-        Optional<HeldCopies.Due> due =
+        Optional<HeldCopies.DueCopies> due =
                 copies.due(nowNanos, file.map(SpoolFile::ledGroups).orElse(Set.of()));
         if (due.isPresent()) {
             tryUpload(() -> upload(due.get()));
             return 0;
         }
         if (sealed != null && file.filter(this::isOfRound).isEmpty()) {
-            bases.uploaded(sealed.bases());
-            demandServed = sealed.demand();
+            fullCopies.uploaded(sealed.fullCopies());
+            servedRequest = sealed.request();
             sealed = null;
             return 0;
         }
@@ -192,7 +193,7 @@ public final class Uploader {
             tryUpload(() -> upload(file.get(), nowNanos));
             return 0;
         }
-        long roundNanos = (marking == null ? markAtNanos : marking.deadlineNanos()) - nowNanos;
+        long roundNanos = (round == null ? watermarkAtNanos : round.deadlineNanos()) - nowNanos;
         return Math.max(0, Math.min(roundNanos, copies.nanosUntilDue(nowNanos)));
     }
 
@@ -200,52 +201,55 @@ public final class Uploader {
         return sealed != null && file.number() <= sealed.lastFile();
     }
 
-    private void mark(long nowNanos) {
-        if (marking != null
-                && (marking.shardsLeft().get() == 0 || nowNanos - marking.deadlineNanos() >= 0)) {
-            demandMarked = marking.demand();
-            hasUnsealedMarks = true;
-            marking = null;
+    private void collectWatermarks(long nowNanos) {
+        if (round != null
+                && (round.shardsLeft().get() == 0 || nowNanos - round.deadlineNanos() >= 0)) {
+            requestCollected = round.request();
+            hasUnsealedWatermarks = true;
+            round = null;
             spool.write();
         }
-        Demand present = demand;
+        UploadRequest present = request;
         long wanted = present.number();
-        boolean isPeriodOver = nowNanos - markAtNanos >= 0;
-        if (marking != null || (wanted == demandMarked && !isPeriodOver)) {
+        boolean isPeriodOver = nowNanos - watermarkAtNanos >= 0;
+        if (round != null || (wanted == requestCollected && !isPeriodOver)) {
             return;
         }
         List<TableId> tables = isPeriodOver ? List.of() : present.tables();
         if (tables.isEmpty()) {
-            markAtNanos = nowNanos + setup.periodNanos();
+            watermarkAtNanos = nowNanos + setup.periodNanos();
         }
         if (!spool.isInUse()) {
-            demandMarked = wanted;
-            hasUnsealedMarks = true;
+            requestCollected = wanted;
+            hasUnsealedWatermarks = true;
             return;
         }
         AtomicInteger left = new AtomicInteger(shards.size());
-        marking = new Marking(wanted, nowNanos + MARKS_NANOS_MAX, left);
+        round = new WatermarkRound(wanted, nowNanos + WATERMARKS_NANOS_MAX, left);
         long wantedMicros =
-                TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis()) - setup.settleLagMicros();
-        Runnable marked =
+                TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis()) - setup.closeLagMicros();
+        Runnable onCollected =
                 () -> {
                     if (left.decrementAndGet() == 0) {
                         host.wantsUpload();
                     }
                 };
-        shards.forEach(shard -> shard.mark(new Marks.Order(wantedMicros, wanted, tables), marked));
+        shards.forEach(shard ->
+                shard.collectWatermarks(
+                        new Marks.Order(wantedMicros, wanted, tables), onCollected));
     }
 
     private void sealRound() {
         if (sealed != null) {
             return;
         }
-        List<ArchiveOrders.Base> spooled = bases.spooled();
+        List<ArchiveOrders.FullCopyOrder> spooled = fullCopies.spooled();
         // The ends of many small bases share an object.
-        boolean areBasesRead = !spooled.isEmpty() && spooled.size() == bases.underWay().size();
-        if (hasUnsealedMarks || areBasesRead) {
-            hasUnsealedMarks = false;
-            sealed = new Sealed(demandMarked, spooled, spool.seal());
+        boolean areFullCopiesRead =
+                !spooled.isEmpty() && spooled.size() == fullCopies.underWay().size();
+        if (hasUnsealedWatermarks || areFullCopiesRead) {
+            hasUnsealedWatermarks = false;
+            sealed = new SealedRound(requestCollected, spooled, spool.seal());
         }
     }
 
@@ -260,7 +264,7 @@ public final class Uploader {
         }
     }
 
-    private void upload(HeldCopies.Due due) throws IOException {
+    private void upload(HeldCopies.DueCopies due) throws IOException {
         Predicate<ArchiveRecord> isDue =
                 record -> record instanceof Entry && due.groups().contains(record.group());
         if (upload(due.held().file(), isDue).isPresent()) {
@@ -274,9 +278,9 @@ public final class Uploader {
         long leftNanos =
                 Math.max(HOLD_NANOS_MIN, HOLD_PERIODS * setup.periodNanos())
                         - TimeUnit.MILLISECONDS.toNanos(ageMillis);
-        boolean holds = copies.areAllowed() && !file.isOfEarlierRun() && leftNanos > 0;
-        HeldCopies.Held held = new HeldCopies.Held(file, nowNanos + leftNanos);
-        Predicate<ArchiveRecord> goesNow =
+        boolean holds = copies.areAllowed() && !file.isRecovered() && leftNanos > 0;
+        HeldCopies.HeldFile held = new HeldCopies.HeldFile(file, nowNanos + leftNanos);
+        Predicate<ArchiveRecord> isUploadedNow =
                 record -> {
                     if (!(record instanceof Entry)) {
                         return !file.isHeld(); // A repeated mark would seem to set a clock back.
@@ -287,7 +291,7 @@ public final class Uploader {
                     held.add(record);
                     return false;
                 };
-        OptionalLong readBytes = upload(file, goesNow);
+        OptionalLong readBytes = upload(file, isUploadedNow);
         if (readBytes.isPresent() && held.isEmpty()) {
             spool.delete(file, readBytes.getAsLong());
         } else if (readBytes.isPresent()) {
@@ -303,7 +307,7 @@ public final class Uploader {
     private OptionalLong upload(SpoolFile file, Predicate<ArchiveRecord> isWanted)
             throws IOException {
         LogObjectName name =
-                new LogObjectName(setup.cluster(), setup.node(), setup.run(), sequence + 1);
+                new LogObjectName(setup.cluster(), setup.node(), setup.incarnation(), sequence + 1);
         LogObjectWriter object = new LogObjectWriter(name, setup.seal());
         boolean hasRecords = false;
         long offset = 0;
@@ -320,7 +324,7 @@ public final class Uploader {
         }
         // If an earlier attempt has taken the name with other bytes, the file gets the next one.
         boolean hasFile = setup.store().create(name.toString(), object.finish());
-        spool.uploaded(new ArchiveReport.Uploaded(name.run(), name.sequence()));
+        spool.uploaded(new ArchiveReport.Uploaded(name.incarnation(), name.sequence()));
         sequence++;
         return hasFile ? OptionalLong.of(offset) : OptionalLong.empty();
     }

@@ -10,7 +10,7 @@ import dev.stator.archive.read.ArchivedItem;
 import dev.stator.archive.read.ArchivedItems;
 import dev.stator.archive.read.NotRestorableException;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.MergedLayers;
+import dev.stator.archive.sortedrun.MergingCursor;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -24,7 +24,7 @@ import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.archive.ArchiveStatus.State;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -74,7 +74,7 @@ class ArchiveModelTest {
         new History(1384679400355139289L).run();
     }
 
-    private record Deposed(Archivist archivist, ArchiveAssignment assignment) {}
+    private record Deposed(Archiver archivist, ArchiveAssignment assignment) {}
 
     /** A read that goes on while the archivist merges and deletes. */
     private record SlowRead(
@@ -110,7 +110,7 @@ class ArchiveModelTest {
                     new TestArchive(
                             new FaultyStore(random),
                             BlockSeal.PLAIN,
-                            new ArchivistOptions(
+                            new ArchiverOptions(
                                     4096L << random.nextInt(4),
                                     holeWait,
                                     0,
@@ -307,7 +307,7 @@ class ArchiveModelTest {
         }
 
         private void orderBases(int node) {
-            List<GroupId> wanted = archive.archivist.status().wantedBases();
+            List<GroupId> wanted = archive.archivist.status().wantedFullCopies();
             for (ModelTable table : tables) {
                 for (ModelTable.Group group : table.groups) {
                     boolean isDue =
@@ -345,9 +345,9 @@ class ArchiveModelTest {
                 case 5, 9 -> {
                     // The check reads only what a manifest names, so no merge may be under way.
                     quiet();
-                    damage(archive.epoch().layersPrefix());
+                    damage(archive.epoch().sortedRunsPrefix());
                     archive.checkDemand++;
-                    assertThat(quiet().check().demandServed()).isEqualTo(archive.checkDemand);
+                    assertThat(quiet().check().servedRequest()).isEqualTo(archive.checkDemand);
                 }
                 case 6 -> uploadWrongCopy(table, group, node);
                 default -> archive.contradictions.add(new Contradiction(group.id, group.lsn()));
@@ -376,12 +376,13 @@ class ArchiveModelTest {
                             .filter(group.range()::contains)
                             .findFirst()
                             .orElse(group.range().from());
-            Version wrong =
-                    new Version(
+            ItemVersion wrong =
+                    new ItemVersion(
                             key,
                             archive.nowMicros - random.nextLong(20 * SECOND),
                             Bytes.wrap(new byte[] {2}));
-            if (!quiet().manifest().hasFolded(TestArchive.node(node), archive.uploads.get(node))) {
+            if (!quiet().manifest()
+                    .hasCompacted(TestArchive.node(node), archive.uploads.get(node))) {
                 return; // The archivist waits for a bad object of this node.
             }
             archive.upload(
@@ -532,7 +533,7 @@ class ArchiveModelTest {
                                                     .max()
                                                     .orElseThrow();
                     round++) {
-                List<GroupId> wanted = archive.drainAfter(15 * SECOND).wantedBases();
+                List<GroupId> wanted = archive.drainAfter(15 * SECOND).wantedFullCopies();
                 for (ModelTable table : named) {
                     for (ModelTable.Group group : table.groups) {
                         spool(0, group);
@@ -548,7 +549,7 @@ class ArchiveModelTest {
                 archive.drain();
             }
             ArchiveStatus status = archive.drain();
-            assertThat(status.wantedBases()).as("after %s", status.findings()).isEmpty();
+            assertThat(status.wantedFullCopies()).as("after %s", status.findings()).isEmpty();
             assertThat(status.findings()).noneMatch(ArchiveStatus.Finding::isOpen);
             for (ModelTable table : named) {
                 assertThat(status.windowOf(table.id).orElseThrow().latestMicros())
@@ -560,7 +561,7 @@ class ArchiveModelTest {
 
         private void assertOnlyLiveItemsStay(List<ModelTable> named) throws IOException {
             // The last tenure holds the pins that it has found for a week, and bad objects stay.
-            archive.nowMicros += Sweep.KEPT_MICROS;
+            archive.nowMicros += GarbageCollector.KEPT_MICROS;
             for (int round = 0; round < 3; round++) {
                 archive.nowMicros += TestArchive.DAY;
                 named.forEach(table -> markAll(0, table));
@@ -576,10 +577,10 @@ class ArchiveModelTest {
                                     - archive.store.sizeBytes(manifests.prefix()))
                     .isEqualTo(status.manifest().storedBytes());
             assertThat(manifests.numbersAbove(0)).hasSize(2);
-            MergedLayers versions =
-                    new MergedLayers(
+            MergingCursor versions =
+                    new MergingCursor(
                             archive.epoch(),
-                            manifests.read(status.manifest().number()).layers(),
+                            manifests.read(status.manifest().number()).sortedRuns(),
                             0);
             int count = 0;
             while (versions.next() != null) {

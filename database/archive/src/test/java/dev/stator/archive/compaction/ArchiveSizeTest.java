@@ -12,7 +12,7 @@ import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,26 +26,26 @@ class ArchiveSizeTest {
 
     private final FaultyStore store = new FaultyStore(new Random(1));
 
-    private TestArchive archive(ArchivistOptions options) {
+    private TestArchive archive(ArchiverOptions options) {
         return new TestArchive(store, BlockSeal.PLAIN, options);
     }
 
     @Test
     void aRoundOfTenThousandGroupsTakesAFewRequests() throws IOException {
         int groups = 10_000;
-        TestArchive archive = archive(ArchivistOptions.of(16 << 20));
+        TestArchive archive = archive(ArchiverOptions.of(16 << 20));
         TableId table = new TableId(1);
         List<Partition> partitions = new ArrayList<>();
         List<ArchiveRecord> records = new ArrayList<>();
         for (int i = 0; i < groups; i++) {
             Partition partition = new Partition(new GroupId(2 + i), KeyRange.segment(i, groups));
-            Version version =
-                    new Version(
+            ItemVersion version =
+                    new ItemVersion(
                             partition.range().from().next(), archive.nowMicros, OneGroup.item("a"));
             partitions.add(partition);
             records.add(new ArchiveRecord.Entry(partition.group(), table, 1, List.of(version)));
             records.add(
-                    new ArchiveRecord.Mark(
+                    new ArchiveRecord.Watermark(
                             partition.group(),
                             table,
                             1,
@@ -71,19 +71,19 @@ class ArchiveSizeTest {
 
     @Test
     void layersStayFewAndAVersionIsWrittenAFewTimes() {
-        TestArchive archive = archive(ArchivistOptions.of(1 << 20));
+        TestArchive archive = archive(ArchiverOptions.of(1 << 20));
         OneGroup log = new OneGroup(archive, 1);
         ArchiveStatus status = archive.drain();
         for (int i = 0; i < 300; i++) {
             status = log.fill(20 * i, 20 * i + 20, 1000);
-            assertThat(status.manifest().layers()).isLessThan(20);
+            assertThat(status.manifest().sortedRuns()).isLessThan(20);
         }
         assertThat(store.createdBytes).isLessThan(5 * status.manifest().storedBytes());
     }
 
     @Test
     void foldsGoOnDuringALongMerge() throws IOException {
-        TestArchive archive = archive(ArchivistOptions.of(64 << 10));
+        TestArchive archive = archive(ArchiverOptions.of(64 << 10));
         OneGroup log = new OneGroup(archive, 1);
         log.fill(0, 2000, 1000);
         Manifests manifests = new Manifests(archive.epoch());
@@ -106,7 +106,7 @@ class ArchiveSizeTest {
 
     @Test
     void theBoundOfSizeShortensWindows() throws IOException {
-        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
+        TestArchive archive = archive(ArchiverOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
         OneGroup log = new OneGroup(archive, 1);
         archive.drain();
         long began = archive.nowMicros;
@@ -124,7 +124,7 @@ class ArchiveSizeTest {
 
     @Test
     void aTableThatDoesNotFitIsGivenUpUntilTheBoundChanges() throws IOException {
-        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
+        TestArchive archive = archive(ArchiverOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
         OneGroup small = new OneGroup(archive, 1);
         OneGroup large = new OneGroup(archive, 2);
         small.fill(0, 10, 1000);
@@ -136,25 +136,25 @@ class ArchiveSizeTest {
                 .singleElement()
                 .matches(finding -> finding.kind() == Kind.TOO_LARGE && finding.isOpen());
         assertThat(status.windows()).extracting(Window::table).containsExactly(small.table);
-        assertThat(status.wantedBases()).isEmpty();
-        assertThat(store.sizeBytes(archive.epoch().layersPrefix())).isLessThan(20_000);
+        assertThat(status.wantedFullCopies()).isEmpty();
+        assertThat(store.sizeBytes(archive.epoch().sortedRunsPrefix())).isLessThan(20_000);
         assertThat(archive.itemsAt(small.table, small.window().latestMicros())).hasSize(10);
 
         archive.options = archive.options.withSizeBoundBytes(10 * BOUND_BYTES);
         archive.succeed();
         status = archive.drain();
-        assertThat(status.wantedBases()).containsExactly(large.group);
+        assertThat(status.wantedFullCopies()).containsExactly(large.group);
         assertThat(status.findings()).noneMatch(ArchiveStatus.Finding::isOpen);
     }
 
     @Test
     void aPinnedTableIsNotGivenUpWithinTheBound() throws IOException {
-        TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
+        TestArchive archive = archive(ArchiverOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
         OneGroup log = new OneGroup(archive, 1);
         log.fill(0, 100, 1000);
         archive.pins.add(new Pin(log.table, archive.nowMicros));
 
-        assertThat(log.fill(0, 250, 1000).moments().givenUp()).isEmpty();
+        assertThat(log.fill(0, 250, 1000).spans().oversized()).isEmpty();
         assertThat(archive.itemsAt(log.table, archive.pins.getFirst().micros())).hasSize(100);
     }
 }

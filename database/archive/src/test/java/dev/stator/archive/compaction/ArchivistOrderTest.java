@@ -16,14 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArchivistOrderTest {
     private final FaultyStore store = new FaultyStore(new Random(1));
     private final TestArchive archive =
-            new TestArchive(
-                    store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20).withGraceMicros(0));
+            new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20).withGraceMicros(0));
     private final OneGroup log = new OneGroup(archive, 1);
 
     private void stall(String kind) {
         String prefix =
                 kind.equals("layer")
-                        ? archive.epoch().layersPrefix()
+                        ? archive.epoch().sortedRunsPrefix()
                         : new Manifests(archive.epoch()).prefix();
         store.isUnwritable = name -> name.startsWith(prefix);
     }
@@ -52,9 +51,9 @@ class ArchivistOrderTest {
 
         ArchiveStatus status = archive.archivist.status();
         assertThat(store.names(name)).containsExactly(name);
-        assertThat(status.manifest().hasFolded(TestArchive.node(0), archive.uploads.getFirst()))
+        assertThat(status.manifest().hasCompacted(TestArchive.node(0), archive.uploads.getFirst()))
                 .isFalse();
-        assertThat(status.moments().reachOf(log.table).demand()).isZero();
+        assertThat(status.spans().progressOf(log.table).uploadRequest()).isZero();
         assertThat(status.windowOf(log.table)).isEmpty();
 
         succeedWithAStoreThatWorks();
@@ -71,15 +70,16 @@ class ArchivistOrderTest {
         }
         long micros = archive.nowMicros;
         archive.drainAfter(TestArchive.DAY - 60 * TestArchive.SECOND);
-        List<String> inputs = store.names(archive.epoch().layersPrefix());
+        List<String> inputs = store.names(archive.epoch().sortedRunsPrefix());
         stall(stalled);
         workFor(90);
 
         assertThat(archive.archivist.status().lastError()).isNotEmpty();
-        assertThat(store.names(archive.epoch().layersPrefix())).containsAll(inputs);
+        assertThat(store.names(archive.epoch().sortedRunsPrefix())).containsAll(inputs);
         archive.pins.add(new ArchiveAssignment.Pin(log.table, micros));
         succeedWithAStoreThatWorks();
         assertThat(log.textsAt(micros)).containsExactly("a", "b");
-        assertThat(store.names(archive.epoch().layersPrefix())).doesNotContainAnyElementsOf(inputs);
+        assertThat(store.names(archive.epoch().sortedRunsPrefix()))
+                .doesNotContainAnyElementsOf(inputs);
     }
 }

@@ -21,11 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupCheckTest {
     private final FaultyStore store = new FaultyStore(new Random(1));
     private final TestArchive archive =
-            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+            new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
 
     private List<String> parts() {
-        return store.names(archive.epoch().layersPrefix());
+        return store.names(archive.epoch().sortedRunsPrefix());
     }
 
     private List<String> partsRead() {
@@ -33,8 +33,8 @@ class BackupCheckTest {
     }
 
     private long demand() {
-        archive.newBackups = new NewBackups(archive.newBackups.demand() + 1, Set.of(log.table));
-        return archive.newBackups.demand();
+        archive.newBackups = new NewBackups(archive.newBackups.request() + 1, Set.of(log.table));
+        return archive.newBackups.request();
     }
 
     /** Returns whether the table's last moment is whole after the check. */
@@ -45,8 +45,8 @@ class BackupCheckTest {
         store.wholeReads.clear();
         long demand = demand();
         ArchiveStatus status = archive.drain();
-        assertThat(status.moments().backupsChecked()).isEqualTo(demand);
-        return status.moments().wholePins().contains(pin);
+        assertThat(status.spans().backupsChecked()).isEqualTo(demand);
+        return status.spans().intactPins().contains(pin);
     }
 
     @Test
@@ -102,7 +102,7 @@ class BackupCheckTest {
 
     @Test
     void aMissingPartIsFoundBeyondTheFirstPageOfTheListing() {
-        archive.options = ArchivistOptions.of(4 << 10);
+        archive.options = ArchiverOptions.of(4 << 10);
         archive.succeed();
         log.fill(0, ObjectStore.LIST_MAX + 100, 300);
         archive.drainAfter(60 * TestArchive.SECOND);
@@ -136,13 +136,13 @@ class BackupCheckTest {
         long demand = demand();
         ArchiveStatus status = archive.drain();
 
-        assertThat(status.moments().backupsChecked()).isEqualTo(demand);
+        assertThat(status.spans().backupsChecked()).isEqualTo(demand);
         manifests.check(status.manifest().number());
     }
 
     /** Returns the parts of the table, which lie in a layer whose name promises no reading. */
     private List<String> inheritUnreadLayers() {
-        archive.level = FeatureLevel.READ_BACK_LAYERS - 1;
+        archive.level = FeatureLevel.READ_BACK_RUNS - 1;
         log.fill(0, 200, 1_000);
         List<String> own = parts();
         new OneGroup(archive, 2).fill(0, 1, 1);

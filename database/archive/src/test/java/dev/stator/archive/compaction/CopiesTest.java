@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.objects.BlockSeal;
-import dev.stator.archive.old.Place;
+import dev.stator.archive.old.Location;
 import dev.stator.archive.read.NotRestorableException;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.protocol.admin.TenureEnd;
-import dev.stator.protocol.archive.ArchiveAssignment.Need;
+import dev.stator.protocol.admin.TermEnd;
+import dev.stator.protocol.archive.ArchiveAssignment.EpochNeed;
 import dev.stator.protocol.archive.ArchiveAssignment.Partition;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Finding;
@@ -35,7 +35,7 @@ class CopiesTest {
 
     /** Starts first, and so keeps the epoch. */
     private final TestArchive first =
-            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+            new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
 
     private final TestArchive second = new TestArchive(store, BlockSeal.PLAIN, first.options);
     private final OneGroup log = new OneGroup(first, 1);
@@ -51,7 +51,8 @@ class CopiesTest {
         first.upload(0, log.put(1, "later"), log.mark());
         first.drain();
         second.tables.putAll(first.tables);
-        second.needs.add(new Need(first.epochNumber, first.nowMicros, List.copyOf(first.pins)));
+        second.needs.add(
+                new EpochNeed(first.epochNumber, first.nowMicros, List.copyOf(first.pins)));
         second.epochNumber--;
         second.nowMicros = first.nowMicros + MINUTE;
         first.succeed();
@@ -97,7 +98,7 @@ class CopiesTest {
     }
 
     private long chosen(Optional<Long> epoch) throws IOException {
-        return new Place("place", store.objects, BlockSeal.PLAIN)
+        return new Location("place", store.objects, BlockSeal.PLAIN)
                 .find(Optional.empty(), epoch, "")
                 .epoch();
     }
@@ -165,12 +166,12 @@ class CopiesTest {
     void aLossThatTheCopyAcceptsEndsWhenTheObjectsAreBack() throws IOException {
         writeAndCopy(true);
         Map<String, byte[]> lost = new TreeMap<>();
-        for (String name : store.names(first.epoch().layersPrefix())) {
+        for (String name : store.names(first.epoch().sortedRunsPrefix())) {
             lost.put(name, store.objects.read(name));
             store.objects.delete(name);
         }
         first.checkDemand++;
-        assertThat(first.drain().moments().lostPins()).isNotEmpty();
+        assertThat(first.drain().spans().lostPins()).isNotEmpty();
         first.pins.clear();
         first.tables.clear();
         first.acceptedLosses = List.of(log.table);
@@ -255,7 +256,7 @@ class CopiesTest {
         first.upload(1, log.mark());
         writeAndCopy(false);
         long forkMicros = first.nowMicros;
-        var original = first.assignment().vouched();
+        var original = first.assignment().confirmedUploads();
         for (int start = 0; start < 3; start++) {
             pass(1, MINUTE);
             first.restart(0);
@@ -263,8 +264,8 @@ class CopiesTest {
         }
         assertThat(new Manifests(first.epoch()).latestAbove(0).orElseThrow().sharing().ends())
                 .hasSize(3)
-                .filteredOn(end -> end.isOf(original))
-                .extracting(TenureEnd::latestMicros)
+                .filteredOn(end -> end.isHistoryOf(original))
+                .extracting(TermEnd::latestMicros)
                 .containsExactly(forkMicros);
     }
 

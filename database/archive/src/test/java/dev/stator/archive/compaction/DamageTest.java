@@ -3,9 +3,9 @@ package dev.stator.archive.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.archive.manifest.Losses;
 import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.manifest.TableLosses;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.Bytes;
@@ -13,7 +13,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.format.ArchiveRecord;
 import java.io.IOException;
 import java.util.HashSet;
@@ -33,7 +33,7 @@ class DamageTest {
 
     private final FaultyStore store = new FaultyStore(new Random(1));
     private final TestArchive archive =
-            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+            new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
 
     private Pin backUp(OneGroup table, int items, int itemBytes) {
@@ -48,7 +48,7 @@ class DamageTest {
     }
 
     private List<String> parts() {
-        return store.names(archive.epoch().layersPrefix());
+        return store.names(archive.epoch().sortedRunsPrefix());
     }
 
     private ArchiveStatus check() {
@@ -115,15 +115,15 @@ class DamageTest {
         for (int tenure = 0; tenure < 3; tenure++) {
             passDays(5);
             archive.succeed();
-            ArchivedMoments moments = archive.drain().moments();
-            assertThat(moments.wholePins()).isEmpty();
+            RestorableSpans moments = archive.drain().spans();
+            assertThat(moments.intactPins()).isEmpty();
             assertThat(moments.lostPins().get(pin)).contains(name, "is missing");
             assertThatThrownBy(() -> restore(pin)).hasMessageContaining(name);
         }
         store.isAnsweredWrongly = name::equals;
         store.wrongAnswers = 1;
         store.replace(name, bytes);
-        assertThat(archive.drainAfter(10 * SECOND).moments().wholePins()).containsExactly(pin);
+        assertThat(archive.drainAfter(10 * SECOND).spans().intactPins()).containsExactly(pin);
         passDays(2);
         assertThat(restore(pin)).isEqualTo(items);
     }
@@ -138,7 +138,7 @@ class DamageTest {
         }
         archive.succeed();
         passDays(3);
-        assertThat(archive.drain().moments().lostPins()).containsOnlyKeys(pin);
+        assertThat(archive.drain().spans().lostPins()).containsOnlyKeys(pin);
         store.isUnreadable = _ -> false;
         archive.drainAfter(10 * SECOND);
         assertThat(restore(pin)).hasSize(10);
@@ -150,8 +150,8 @@ class DamageTest {
         log.fill(0, 1, 10);
         passDays(1);
         remove(parts().getLast());
-        assertThat(check().moments().lostPins()).containsOnlyKeys(other);
-        var delete = new ArchiveRecord.Version(OneGroup.key(0), ++archive.nowMicros, null);
+        assertThat(check().spans().lostPins()).containsOnlyKeys(other);
+        var delete = new ArchiveRecord.ItemVersion(OneGroup.key(0), ++archive.nowMicros, null);
         archive.upload(
                 0,
                 new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(delete)),
@@ -169,9 +169,9 @@ class DamageTest {
         archive.drain();
         String name = parts().getFirst();
         store.replace(name, new byte[1]);
-        assertThat(check().wantedBases()).containsExactly(log.group);
+        assertThat(check().wantedFullCopies()).containsExactly(log.group);
         archive.upload(0, log.base(first, log.put(2, "b")));
-        assertThat(archive.drain().moments().losses())
+        assertThat(archive.drain().spans().losses())
                 .singleElement()
                 .satisfies(loss -> {
                     assertThat(List.of(loss.fromMicros(), loss.toMicros())).containsOnly(moment);
@@ -183,7 +183,7 @@ class DamageTest {
         archive.drain();
         archive.acceptedLosses = List.of();
         archive.succeed();
-        assertThat(archive.drain().moments().losses()).isEmpty();
+        assertThat(archive.drain().spans().losses()).isEmpty();
         assertThatThrownBy(() -> log.textsAt(moment)).hasMessageContaining(name);
 
         for (int day = 0; day < 12; day++) {
@@ -202,9 +202,9 @@ class DamageTest {
         archive.upload(0, log.base(entry));
         archive.drain();
         remove(parts().getFirst());
-        assertThat(check().moments().lostPins()).containsOnlyKeys(pin);
+        assertThat(check().spans().lostPins()).containsOnlyKeys(pin);
         archive.upload(0, log.base(entry));
-        assertThat(archive.drain().moments().wholePins()).containsExactly(pin);
+        assertThat(archive.drain().spans().intactPins()).containsExactly(pin);
         passDays(1);
         assertThat(log.textsAt(pin.micros())).containsExactly("a");
     }
@@ -219,13 +219,13 @@ class DamageTest {
                         backUp(new OneGroup(archive, 3), 2, 5));
         passDays(1);
         Set<Pin> everLost = new HashSet<>();
-        for (int at = 0; at < store.sizeBytes(archive.epoch().layersPrefix()); at++) {
+        for (int at = 0; at < store.sizeBytes(archive.epoch().sortedRunsPrefix()); at++) {
             String name = parts().getFirst();
             byte[] sound = store.read(name);
             byte[] altered = sound.clone();
             altered[at] ^= 1;
             store.replace(name, altered);
-            Set<Pin> lost = check().moments().lostPins().keySet();
+            Set<Pin> lost = check().spans().lostPins().keySet();
             assertThat(lost).as("byte %d", at).hasSizeLessThan(2);
             everLost.addAll(lost);
             for (Pin pin : pins) {
@@ -234,7 +234,7 @@ class DamageTest {
                 }
             }
             store.replace(name, sound);
-            assertThat(archive.drainAfter(60 * SECOND).moments().wholePins()).hasSize(3);
+            assertThat(archive.drainAfter(60 * SECOND).spans().intactPins()).hasSize(3);
         }
         assertThat(everLost).hasSize(3);
     }
@@ -264,7 +264,8 @@ class DamageTest {
         check();
         Manifest manifest = new Manifests(archive.epoch()).latestAbove(0).orElseThrow();
         List<KeyRange> lost =
-                new Losses(manifest, manifest.table(log.table).orElseThrow()).keysAt(pin.micros());
+                new TableLosses(manifest, manifest.table(log.table).orElseThrow())
+                        .keysAt(pin.micros());
         assertThat(lost).hasSize(1);
         var rest =
                 TestArchive.all(
@@ -301,7 +302,7 @@ class DamageTest {
             store.replace(name, bytes);
         }
         remove(parts().getFirst());
-        assertThat(check().moments().lostPins()).isEmpty();
+        assertThat(check().spans().lostPins()).isEmpty();
         archive.drainAfter(60 * SECOND);
         assertThat(parts()).as("the lost object is replaced").hasSize(3);
     }
@@ -345,7 +346,7 @@ class DamageTest {
         check();
         archive.nowMicros += DAY / 3;
         archive.upload(0, log.base(first, later));
-        assertThat(archive.drain().moments().lostPins()).containsOnlyKeys(pin);
+        assertThat(archive.drain().spans().lostPins()).containsOnlyKeys(pin);
         assertThatThrownBy(() -> restore(pin)).hasMessageContaining(name);
     }
 
@@ -358,7 +359,7 @@ class DamageTest {
         archive.upload(0, log.base(log.put(1, "a")));
         Pin late = backUp(log, 1, 1);
         remove(old.getLast());
-        assertThat(check().moments().lostPins()).containsOnlyKeys(early);
+        assertThat(check().spans().lostPins()).containsOnlyKeys(early);
         assertThat(restore(late)).hasSize(2);
     }
 
@@ -392,7 +393,7 @@ class DamageTest {
         check();
         archive.succeed();
         while (archive.step()) {
-            assertThat(archive.archivist.status().moments().wholePins()).isEmpty();
+            assertThat(archive.archivist.status().spans().intactPins()).isEmpty();
         }
     }
 }

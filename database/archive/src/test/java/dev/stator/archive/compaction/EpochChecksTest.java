@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.archive.jobs.ItemSource;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.MemoryObjectStore;
+import dev.stator.archive.old.Location;
 import dev.stator.archive.old.OldArchives;
 import dev.stator.archive.old.OldSource;
-import dev.stator.archive.old.OtherFolders;
-import dev.stator.archive.old.Place;
+import dev.stator.archive.old.OtherEpochs;
 import dev.stator.controlplane.autoadmin.context.EpochCheck;
 import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +29,7 @@ class EpochChecksTest {
 
     private final TestArchive archive =
             new TestArchive(
-                    new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+                    new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final FaultyStore store = archive.store;
     private final OneGroup songs = new OneGroup(archive, 1);
     private final MemoryObjectStore present = new MemoryObjectStore();
@@ -40,11 +40,11 @@ class EpochChecksTest {
     private boolean isMounted = true;
     private long demand;
 
-    private Place open(String name) throws IOException {
+    private Location open(String name) throws IOException {
         if (name.equals("former") && !isMounted) {
             throw new IOException("no such directory");
         }
-        return new Place(name, name.equals("former") ? store : present, BlockSeal.PLAIN);
+        return new Location(name, name.equals("former") ? store : present, BlockSeal.PLAIN);
     }
 
     private Pin backUp(String text) {
@@ -76,7 +76,7 @@ class EpochChecksTest {
     }
 
     private String part() {
-        return store.names(archive.epoch().layersPrefix()).getFirst();
+        return store.names(archive.epoch().sortedRunsPrefix()).getFirst();
     }
 
     private void copyFolder() throws IOException {
@@ -114,8 +114,8 @@ class EpochChecksTest {
     private EpochCheck checkOnce(int failingSteps) throws IOException {
         EpochCheck.Id id = new EpochCheck.Id("", archive.epochNumber);
         var orders = List.of(new EpochCheck.Order(id, List.of("former"), 1, List.of(pin)));
-        try (OtherFolders folders =
-                new OtherFolders(
+        try (OtherEpochs folders =
+                new OtherEpochs(
                         orders,
                         this::open,
                         TestArchive.CLUSTER,
@@ -158,14 +158,14 @@ class EpochChecksTest {
 
     @Test
     void aJobDoesWithoutAnUnreadablePartThatItsMomentDoesNotNeed() throws IOException {
-        List<String> needed = store.names(archive.epoch().layersPrefix());
+        List<String> needed = store.names(archive.epoch().sortedRunsPrefix());
         songs.fill(2, 3, 10);
         store.isUnreadable = name -> name.contains("/layers/") && !needed.contains(name);
         for (int minute = 0; minute < 30; minute++) {
             checkAfter(MINUTE);
         }
         assertThat(foundAfter(0).pins()).containsEntry(pin, "");
-        TableMoment moment = TableMoment.of(foundAfter(0).where(), pin.table(), pin.micros());
+        RestorePoint moment = RestorePoint.of(foundAfter(0).where(), pin.table(), pin.micros());
         ItemSource source = new OldSource((_, _) -> () -> null, archives, 1 << 20);
         KeyRange later = new KeyRange(OneGroup.key(2), null);
         for (int attempt = 0; attempt < 2; attempt++) {
@@ -179,7 +179,7 @@ class EpochChecksTest {
 
     @Test
     void aPartThatIsPutBackCountsAgainAlsoForAJobThatHasMissedIt() throws IOException {
-        TableMoment moment = TableMoment.of(foundAfter(0).where(), pin.table(), pin.micros());
+        RestorePoint moment = RestorePoint.of(foundAfter(0).where(), pin.table(), pin.micros());
         ItemSource source = new OldSource((_, _) -> () -> null, archives, 1 << 20);
         KeyRange above = new KeyRange(OneGroup.key(1).next(), null);
         String part = part();
@@ -204,9 +204,9 @@ class EpochChecksTest {
     void aFolderInThePresentPlaceCountsUnlessItIsAnOldCopy() throws IOException {
         copyFolder();
         backUp("two");
-        assertThat(foundAfter(0).where().place()).isEqualTo("former");
+        assertThat(foundAfter(0).where().location()).isEqualTo("former");
         copyFolder();
-        assertThat(foundAfter(MINUTE).where().place()).isEqualTo("present");
+        assertThat(foundAfter(MINUTE).where().location()).isEqualTo("present");
     }
 
     @Test

@@ -8,11 +8,11 @@ import dev.stator.archive.objects.ArchiveKey;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Claim;
-import dev.stator.protocol.archive.ArchiveAssignment.Vouched;
+import dev.stator.protocol.archive.ArchiveAssignment.ConfirmedUploads;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
 import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
 import dev.stator.protocol.archive.ArchiveStatus.State;
 import dev.stator.protocol.encoding.FeatureLevel;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class EpochsTest {
 
     private final FaultyStore store = new FaultyStore(new Random(1));
     private final TestArchive archive =
-            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+            new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
     private final Manifests manifests = new Manifests(archive.epoch());
 
@@ -59,8 +59,9 @@ class EpochsTest {
         archive.upload(0, log.mark());
 
         assertWritesNothing(State.OPEN);
-        assertThat(archive.archivist.status().manifest().folded())
-                .containsExactly(new Folded(TestArchive.node(0), List.of(new Uploaded(1, 1))));
+        assertThat(archive.archivist.status().manifest().compacted())
+                .containsExactly(
+                        new CompactedUploads(TestArchive.node(0), List.of(new Uploaded(1, 1))));
     }
 
     @Test
@@ -78,14 +79,14 @@ class EpochsTest {
     @Test
     void aDeposedArchivistLosesAlsoWhereItsNextManifestIsDeleted() throws IOException {
         log.fill(0, 3, 10);
-        Archivist deposed = archive.archivist;
+        Archiver deposed = archive.archivist;
         Claim claim = archive.assignment().claim();
         archive.succeed();
         for (int i = 0; i < 4; i++) {
             log.fill(0, 3, 10);
         }
         String unfolded = archive.upload(1, log.put(7, "a"), log.mark());
-        List<Vouched> vouched = List.of(archive.assignment().vouched().get(1));
+        List<ConfirmedUploads> vouched = List.of(archive.assignment().confirmedUploads().get(1));
         ArchiveAssignment stale =
                 new ArchiveAssignment(
                         claim,
@@ -179,8 +180,8 @@ class EpochsTest {
 
         ArchiveStatus status = archive.drain();
         assertThat(status.findings()).isEmpty();
-        assertThat(status.wantedBases()).containsExactly(log.group);
-        assertThat(status.manifest().hasFolded(TestArchive.node(0), archive.uploads.get(0)))
+        assertThat(status.wantedFullCopies()).containsExactly(log.group);
+        assertThat(status.manifest().hasCompacted(TestArchive.node(0), archive.uploads.get(0)))
                 .isTrue();
 
         for (int day = 1; day <= 36; day++) {
@@ -204,7 +205,7 @@ class EpochsTest {
         clone.nowMicros += 100 * DAY;
         for (int day = 0; day < 3; day++) {
             clone.drainAfter(DAY);
-            assertThat(store.names(archive.epoch().layersPrefix())).isNotEmpty();
+            assertThat(store.names(archive.epoch().sortedRunsPrefix())).isNotEmpty();
             archive.drainAfter(DAY + SECOND);
         }
     }

@@ -20,7 +20,7 @@ import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
@@ -106,7 +106,7 @@ class GoldenArchiveTest {
         golden.succeed();
         ArchiveStatus status = golden.drain();
 
-        assertThat(status.check().demandServed()).isEqualTo(1);
+        assertThat(status.check().servedRequest()).isEqualTo(1);
         assertThat(status.findings())
                 .extracting(ArchiveStatus.Finding::kind)
                 .containsExactly(Kind.HOLE);
@@ -141,16 +141,16 @@ class GoldenArchiveTest {
      */
     private static TestArchive write(BlockSeal seal) {
         TestArchive archive =
-                new TestArchive(new FaultyStore(new Random(1)), seal, ArchivistOptions.of(1 << 20));
+                new TestArchive(new FaultyStore(new Random(1)), seal, ArchiverOptions.of(1 << 20));
         archive.nowMicros = T + 100 * SECOND;
         archive.name(TABLE, TestArchive.DAY, List.of(new Partition(PARENT, KeyRange.ALL)));
         archive.pins.add(new Pin(TABLE, T + 2 * SECOND));
         archive.upload(
                 0,
-                new ArchiveRecord.BasePage(PARENT, TABLE, 10, 77, 0, List.of(put(LOW, 1))),
-                new ArchiveRecord.BaseEnd(PARENT, TABLE, 10, 77, 1, KeyRange.ALL, T + SECOND),
+                new ArchiveRecord.FullCopyPage(PARENT, TABLE, 10, 77, 0, List.of(put(LOW, 1))),
+                new ArchiveRecord.FullCopyEnd(PARENT, TABLE, 10, 77, 1, KeyRange.ALL, T + SECOND),
                 entry(PARENT, 11, put(HIGH, 2)),
-                entry(PARENT, 12, new Version(LOW, T + 3 * SECOND, null)),
+                entry(PARENT, 12, new ItemVersion(LOW, T + 3 * SECOND, null)),
                 new ArchiveRecord.Split(PARENT, TABLE, 13, CHILD, UPPER),
                 mark(PARENT, 13, LOWER, 7),
                 mark(CHILD, 13, UPPER, 4),
@@ -162,35 +162,35 @@ class GoldenArchiveTest {
         KeyRange rest = new KeyRange(LOW.next(), MIDDLE);
         archive.upload(
                 1,
-                new ArchiveRecord.BasePage(CHILD, TABLE, 15, 78, 0, List.of(put(HIGH, 6))),
-                new ArchiveRecord.BaseEnd(CHILD, TABLE, 15, 78, 1, UPPER, T + 6 * SECOND),
+                new ArchiveRecord.FullCopyPage(CHILD, TABLE, 15, 78, 0, List.of(put(HIGH, 6))),
+                new ArchiveRecord.FullCopyEnd(CHILD, TABLE, 15, 78, 1, UPPER, T + 6 * SECOND),
                 entry(PARENT, 15, put(LOW, 9)),
                 new ArchiveRecord.Split(PARENT, TABLE, 16, last, rest),
                 mark(PARENT, 16, lowest, 300),
-                new ArchiveRecord.BasePage(PARENT, TABLE, 16, 79, 0, List.of(put(LOW, 9))));
+                new ArchiveRecord.FullCopyPage(PARENT, TABLE, 16, 79, 0, List.of(put(LOW, 9))));
         archive.drain();
         archive.upload(
                 2,
                 entry(PARENT, 14, put(LOW, 8)),
                 new ArchiveRecord.Split(PARENT, TABLE, 16, last, rest),
-                new ArchiveRecord.BasePage(PARENT, TABLE, 16, 80, 0, List.of(put(LOW, 9))),
-                new ArchiveRecord.BaseEnd(PARENT, TABLE, 16, 80, 1, lowest, T + 9 * SECOND),
+                new ArchiveRecord.FullCopyPage(PARENT, TABLE, 16, 80, 0, List.of(put(LOW, 9))),
+                new ArchiveRecord.FullCopyEnd(PARENT, TABLE, 16, 80, 1, lowest, T + 9 * SECOND),
                 entry(CHILD, 16, put(HIGH, 10)),
                 mark(CHILD, 16, UPPER, 300),
                 mark(last, 16, rest, 300));
         return archive;
     }
 
-    private static ArchiveRecord entry(GroupId group, long lsn, Version version) {
+    private static ArchiveRecord entry(GroupId group, long lsn, ItemVersion version) {
         return new ArchiveRecord.Entry(group, TABLE, lsn, List.of(version));
     }
 
     private static ArchiveRecord mark(GroupId group, long lsn, KeyRange range, int second) {
-        return new ArchiveRecord.Mark(group, TABLE, lsn, range, T + second * SECOND, 0);
+        return new ArchiveRecord.Watermark(group, TABLE, lsn, range, T + second * SECOND, 0);
     }
 
-    private static Version put(PlacementKey key, int second) {
-        return new Version(key, T + second * SECOND, item(second));
+    private static ItemVersion put(PlacementKey key, int second) {
+        return new ItemVersion(key, T + second * SECOND, item(second));
     }
 
     private static Bytes item(int second) {

@@ -9,10 +9,10 @@ import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.manifest.TableHistory;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.DamagedObjectException;
+import dev.stator.archive.old.Location;
 import dev.stator.archive.old.OldArchive;
-import dev.stator.archive.old.Place;
 import dev.stator.archive.read.ArchiveReader;
-import dev.stator.archive.scrub.ArchiveWitness;
+import dev.stator.archive.scrub.ScrubArchiveReader;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
@@ -21,7 +21,7 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import dev.stator.storagenode.shard.port.ArchiveCopy.Outcome;
 import dev.stator.storagenode.shard.port.ArchiveCopy.Read;
@@ -44,7 +44,7 @@ class LargeManifestTest {
             new TestArchive(
                     store,
                     BlockSeal.PLAIN,
-                    ArchivistOptions.of(1 << 20).withSectionGroups(2).withGraceMicros(0));
+                    ArchiverOptions.of(1 << 20).withSectionGroups(2).withGraceMicros(0));
     private final Manifests manifests = new Manifests(archive.epoch());
     private final List<OneGroup> logs =
             IntStream.rangeClosed(1, 120).mapToObj(i -> new OneGroup(archive, 2 * i)).toList();
@@ -70,7 +70,7 @@ class LargeManifestTest {
         foldAndMergeWithinThePause();
         ArchiveStatus status = archive.drain();
         assertThat(status.manifest().number()).isEqualTo(number + 1);
-        assertThat(status.manifest().layers()).isLessThan(6);
+        assertThat(status.manifest().sortedRuns()).isLessThan(6);
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("new");
         assertThat(store.names("cluster/logs/")).isEmpty();
     }
@@ -200,11 +200,11 @@ class LargeManifestTest {
     void theMarkThatCoversAWriteDoesNotWaitForItsTurn() {
         long before = archive.nowMicros;
         ArchiveRecord.Entry entry = log.put(1, "new");
-        Dating dating = new Dating(archive.nowMicros, Dating.Doubt.NONE);
+        TimeRecord dating = new TimeRecord(archive.nowMicros, TimeRecord.UncertainInterval.NONE);
         archive.upload(
                 0,
                 entry,
-                new ArchiveRecord.Mark(
+                new ArchiveRecord.Watermark(
                         log.group, log.table, log.lsn, KeyRange.ALL, before, 0, dating));
         archive.drain();
         archive.upload(0, log.laterMark());
@@ -216,14 +216,16 @@ class LargeManifestTest {
     void aDoubtDoesNotWaitForItsTurn() {
         long doubted = archive.nowMicros;
         archive.nowMicros += TestArchive.SECOND;
-        Dating dating =
-                new Dating(archive.nowMicros, new Dating.Doubt(doubted, doubted + 1, false));
+        TimeRecord dating =
+                new TimeRecord(
+                        archive.nowMicros,
+                        new TimeRecord.UncertainInterval(doubted, doubted + 1, false));
         archive.upload(
                 0,
-                new ArchiveRecord.Mark(
+                new ArchiveRecord.Watermark(
                         log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
         archive.work();
-        assertThat(archive.endPause().moments().clockGaps()).containsKey(log.table);
+        assertThat(archive.endPause().spans().clockGaps()).containsKey(log.table);
     }
 
     @Test
@@ -231,7 +233,7 @@ class LargeManifestTest {
         Pin pin = new Pin(log.table, archive.nowMicros);
         archive.pins.add(pin);
         archive.work();
-        assertThat(archive.endPause().moments().wholePins()).containsExactly(pin);
+        assertThat(archive.endPause().spans().intactPins()).containsExactly(pin);
     }
 
     @Test
@@ -243,14 +245,14 @@ class LargeManifestTest {
         }
         log.fill(0, 1, 1);
         log.fill(0, 1, 1);
-        assertThat(log.fill(0, 1, 1).moments().reachedLsns()).containsOnlyKeys(log.group);
+        assertThat(log.fill(0, 1, 1).spans().compactedLsns()).containsOnlyKeys(log.group);
         assertThat(store.names(manifests.prefix())).hasSize(2 * Manifests.KEPT);
     }
 
     @Test
     void aDamagedSectionIsStoredAgainAtOnce() throws IOException {
         store.objects.delete(
-                store.names(manifests.piecesOf(manifests.read(number)).getLast()).getFirst());
+                store.names(manifests.chunksOf(manifests.read(number)).getLast()).getFirst());
         archive.checkDemand++;
         archive.work();
         long next = archive.endPause().manifest().number();
@@ -279,7 +281,7 @@ class LargeManifestTest {
             manifests.check(kept);
             needed.addAll(List.of(manifests.nameOf(kept), manifests.nameOf(kept) + ".copy"));
             manifests
-                    .piecesOf(manifests.read(kept))
+                    .chunksOf(manifests.read(kept))
                     .forEach(each -> needed.addAll(store.names(each)));
         }
         assertThat(store.names(manifests.prefix())).containsExactlyElementsOf(needed);
@@ -289,7 +291,7 @@ class LargeManifestTest {
     void eitherCopyOfEachPieceWillDo() throws IOException {
         Manifest whole = manifests.read(number);
         List<String> names =
-                manifests.piecesOf(whole).stream()
+                manifests.chunksOf(whole).stream()
                         .flatMap(each -> store.names(each).stream())
                         .toList();
         store.objects.delete(names.getLast());
@@ -318,8 +320,8 @@ class LargeManifestTest {
         Manifest large =
                 new Manifest(
                         new Manifest.Head(2, number + 1, 1, 1, 1, 1),
-                        small.folded(),
-                        small.layers(),
+                        small.compacted(),
+                        small.sortedRuns(),
                         small.tables(),
                         Collections.nCopies(90, finding),
                         small.sharing());
@@ -362,7 +364,7 @@ class LargeManifestTest {
     @Test
     void aDamagedSectionThatTheLatestManifestSharesIsNotCalledReplaced() throws IOException {
         log.fill(0, 1, 1);
-        String shared = store.names(manifests.piecesOf(manifests.read(number)).get(30)).getFirst();
+        String shared = store.names(manifests.chunksOf(manifests.read(number)).get(30)).getFirst();
         store.flipBit(shared);
 
         try (OldArchive old = oldArchive()) {
@@ -380,7 +382,7 @@ class LargeManifestTest {
 
     private OldArchive oldArchive() {
         return new OldArchive(
-                new Place("here", store.objects, archive.seal),
+                new Location("here", store.objects, archive.seal),
                 new OldEpoch("here", TestArchive.CLUSTER, archive.epochNumber),
                 1 << 20);
     }
@@ -425,12 +427,12 @@ class LargeManifestTest {
     @Test
     void theScrubReadsOneSectionAndLearnsThereWhatTheOrdersOmit() {
         ArchiveReader reader = archive.reader();
-        ArchiveWitness witness = new ArchiveWitness(_ -> reader, () -> 0);
+        ScrubArchiveReader witness = new ScrubArchiveReader(_ -> reader, () -> 0);
         List<TableId> newest =
                 LongStream.range(0, ArchiveOrders.TABLES_MAX)
                         .mapToObj(i -> new TableId(1_000 + i))
                         .toList();
-        witness.obey(new ArchiveOrders(archive.epochNumber, true, newest, List.of(), 0));
+        witness.apply(new ArchiveOrders(archive.epochNumber, true, newest, List.of(), 0));
         for (int id = 241; id > 0; id--) {
             Read read = new Read(new GroupId(100 + id), new TableId(id), KeyRange.ALL, 1, 1, false);
             assertThat(witness.read(read, (_, _) -> true))

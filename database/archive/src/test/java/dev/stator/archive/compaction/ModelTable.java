@@ -7,7 +7,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment.Partition;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ final class ModelTable {
         }
     }
 
-    private record Change(long lsn, Version version) {}
+    private record Change(long lsn, ItemVersion version) {}
 
     final TableId id;
     final List<Group> groups = new ArrayList<>();
@@ -106,10 +106,10 @@ final class ModelTable {
                         ofKey.isEmpty() ? 0 : ofKey.getLast().version().timestampMicros() + 1);
         byte[] item = new byte[1 + random.nextInt(100)];
         random.nextBytes(item);
-        Version version =
-                new Version(key, micros, random.nextInt(3) == 0 ? null : Bytes.wrap(item));
-        Version overwritten = new Version(key, micros, Bytes.wrap(new byte[] {1}));
-        List<Version> versions =
+        ItemVersion version =
+                new ItemVersion(key, micros, random.nextInt(3) == 0 ? null : Bytes.wrap(item));
+        ItemVersion overwritten = new ItemVersion(key, micros, Bytes.wrap(new byte[] {1}));
+        List<ItemVersion> versions =
                 random.nextInt(20) == 0 ? List.of(overwritten, version) : List.of(version);
         group.log.add(new ArchiveRecord.Entry(group.id, id, group.lsn() + 1, versions));
         group.maxMicros = Math.max(group.maxMicros, micros);
@@ -135,23 +135,24 @@ final class ModelTable {
         }
     }
 
-    ArchiveRecord.Mark mark(Group group, long settledMicros) {
+    ArchiveRecord.Watermark mark(Group group, long settledMicros) {
         group.settledMicros = Math.max(group.settledMicros, settledMicros);
-        return new ArchiveRecord.Mark(group.id, id, group.lsn(), group.range(), settledMicros, 0);
+        return new ArchiveRecord.Watermark(
+                group.id, id, group.lsn(), group.range(), settledMicros, 0);
     }
 
     /** Returns the pages and the end of a base. */
     List<ArchiveRecord> base(Group group, long baseId) {
-        List<Version> items = List.copyOf(versions(group.range(), _ -> true).values());
+        List<ItemVersion> items = List.copyOf(versions(group.range(), _ -> true).values());
         List<ArchiveRecord> records = new ArrayList<>();
         for (int from = 0; from < items.size(); from += 3) {
-            List<Version> page = items.subList(from, Math.min(items.size(), from + 3));
+            List<ItemVersion> page = items.subList(from, Math.min(items.size(), from + 3));
             records.add(
-                    new ArchiveRecord.BasePage(
+                    new ArchiveRecord.FullCopyPage(
                             group.id, id, group.lsn(), baseId, records.size(), page));
         }
         records.add(
-                new ArchiveRecord.BaseEnd(
+                new ArchiveRecord.FullCopyEnd(
                         group.id,
                         id,
                         group.lsn(),
@@ -170,8 +171,9 @@ final class ModelTable {
         return items(versions(range, change -> change.lsn() <= lsn));
     }
 
-    private SortedMap<PlacementKey, Version> versions(KeyRange range, Predicate<Change> counts) {
-        SortedMap<PlacementKey, Version> versions = new TreeMap<>();
+    private SortedMap<PlacementKey, ItemVersion> versions(
+            KeyRange range, Predicate<Change> counts) {
+        SortedMap<PlacementKey, ItemVersion> versions = new TreeMap<>();
         changes.forEach((key, ofKey) ->
                 ofKey.reversed().stream()
                         .filter(counts)
@@ -182,7 +184,7 @@ final class ModelTable {
         return versions;
     }
 
-    private static SortedMap<PlacementKey, Bytes> items(Map<PlacementKey, Version> versions) {
+    private static SortedMap<PlacementKey, Bytes> items(Map<PlacementKey, ItemVersion> versions) {
         SortedMap<PlacementKey, Bytes> items = new TreeMap<>();
         versions.forEach((key, version) -> items.put(key, Objects.requireNonNull(version.item())));
         return items;

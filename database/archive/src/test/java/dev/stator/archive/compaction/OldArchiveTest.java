@@ -7,18 +7,18 @@ import dev.stator.archive.jobs.ItemSource;
 import dev.stator.archive.jobs.ResumingCursor;
 import dev.stator.archive.log.LogObjectName;
 import dev.stator.archive.log.LogObjectWriter;
-import dev.stator.archive.manifest.Losses;
 import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.manifest.TableLosses;
 import dev.stator.archive.objects.ArchiveKey;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.DamagedObjectException;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.archive.objects.WrongKeyException;
 import dev.stator.archive.old.Inventory;
+import dev.stator.archive.old.Location;
 import dev.stator.archive.old.OldArchive;
 import dev.stator.archive.old.OldArchives;
 import dev.stator.archive.old.OldSource;
-import dev.stator.archive.old.Place;
 import dev.stator.archive.read.ArchiveReader;
 import dev.stator.archive.read.ArchivedItems;
 import dev.stator.archive.sortedrun.Epoch;
@@ -54,7 +54,7 @@ import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.archive.ClusterRestore;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.messages.DerivedCodec;
 import dev.stator.protocol.tables.Contents;
 import java.io.IOException;
@@ -77,10 +77,10 @@ class OldArchiveTest {
     private static final BlockSeal SEAL = new BlockSeal(List.of(new ArchiveKey(new byte[32])));
 
     private final TestArchive archive =
-            new TestArchive(new FaultyStore(new Random(1)), SEAL, ArchivistOptions.of(1 << 20));
+            new TestArchive(new FaultyStore(new Random(1)), SEAL, ArchiverOptions.of(1 << 20));
     private final ObjectStore objects = archive.store.objects;
     private final OneGroup songs = new OneGroup(archive, 1);
-    private final Place place = new Place("place", objects, SEAL);
+    private final Location place = new Location("place", objects, SEAL);
 
     /** Uploads an item with a mark, and returns its moment. */
     private long upload(OneGroup table, long key, String text) {
@@ -122,7 +122,7 @@ class OldArchiveTest {
     }
 
     private boolean isWindowDamaged(OldArchive.View view) {
-        return !new Losses(view.manifest(), view.manifest().table(songs.table).orElseThrow())
+        return !new TableLosses(view.manifest(), view.manifest().table(songs.table).orElseThrow())
                 .ofWindow(0)
                 .isEmpty();
     }
@@ -272,7 +272,7 @@ class OldArchiveTest {
                 new OldArchives(
                         _ -> place, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
             ItemSource source = new OldSource((_, _) -> () -> null, archives, MEMORY_BYTES);
-            TableMoment early = TableMoment.of(found(), songs.table, sound);
+            RestorePoint early = RestorePoint.of(found(), songs.table, sound);
             KeyRange empty = new KeyRange(OneGroup.key(2), null);
             assertThatThrownBy(() -> source.open(early, empty))
                     .hasMessageContaining("reading the manifest");
@@ -283,7 +283,7 @@ class OldArchiveTest {
             drain(archives);
 
             assertThat(source.open(early, empty).next()).isNull();
-            TableMoment late = TableMoment.of(found(), songs.table, archive.nowMicros);
+            RestorePoint late = RestorePoint.of(found(), songs.table, archive.nowMicros);
             assertThatThrownBy(() -> source.open(late, empty))
                     .isInstanceOf(ItemSource.ItemsLostException.class);
         }
@@ -302,7 +302,7 @@ class OldArchiveTest {
             ItemSource.Cursor cursor =
                     new ResumingCursor(
                             new OldSource((_, _) -> () -> null, archives, MEMORY_BYTES),
-                            TableMoment.of(found(), songs.table, micros),
+                            RestorePoint.of(found(), songs.table, micros),
                             new KeyRange(OneGroup.key(2), OneGroup.key(3)));
             for (int i = 0; i < 5; i++) {
                 drain(archives);
@@ -365,7 +365,7 @@ class OldArchiveTest {
         assertThatThrownBy(this::found).hasMessageContaining("has no archive of another cluster");
         fold(1, "one");
         assertThatThrownBy(() ->
-                        new Place("place", objects, BlockSeal.PLAIN)
+                        new Location("place", objects, BlockSeal.PLAIN)
                                 .find(Optional.empty(), Optional.empty(), ""))
                 .isInstanceOf(WrongKeyException.class);
         assertThatThrownBy(() -> place.find(Optional.of("../x"), Optional.empty(), ""))
@@ -466,10 +466,10 @@ class OldArchiveTest {
 
     /** Archives the record of a backup that is being created. */
     private void recordCreating(long epoch, long micros) {
-        recordCreating(Backup.Type.USER, Optional.of(new TableMoment(epoch, songs.table, micros)));
+        recordCreating(Backup.Type.USER, Optional.of(new RestorePoint(epoch, songs.table, micros)));
     }
 
-    private void recordCreating(Backup.Type type, Optional<TableMoment> moment) {
+    private void recordCreating(Backup.Type type, Optional<RestorePoint> moment) {
         TableDescriptor table = descriptorOfSongs(0);
         BinaryWriter out = new BinaryWriter();
         DerivedCodec.writeBackup(
@@ -556,7 +556,7 @@ class OldArchiveTest {
                                 .publish(manifest))
                 .isTrue();
 
-        Place rekeyed = new Place("place", objects, next);
+        Location rekeyed = new Location("place", objects, next);
         try (OldArchive old =
                 new OldArchive(
                         rekeyed,
@@ -573,7 +573,7 @@ class OldArchiveTest {
     private void archiveRecord(PlacementKey key, Item item) {
         OneGroup system = new OneGroup(archive, 0);
         var version =
-                new ArchiveRecord.Version(
+                new ArchiveRecord.ItemVersion(
                         key,
                         archive.nowMicros,
                         Bytes.wrap(StoredItem.of(item, archive.nowMicros, 1).bytes()));

@@ -8,8 +8,8 @@ import dev.stator.protocol.archive.ArchiveAssignment.Partition;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,35 +48,42 @@ final class OneGroup {
     ArchiveRecord.Entry put(long key, Bytes item) {
         archive.nowMicros += TestArchive.SECOND;
         return new ArchiveRecord.Entry(
-                group, table, ++lsn, List.of(new Version(key(key), archive.nowMicros, item)));
+                group, table, ++lsn, List.of(new ItemVersion(key(key), archive.nowMicros, item)));
     }
 
     ArchiveRecord.Entry put(long key, String text) {
         return put(key, item(text));
     }
 
-    ArchiveRecord.Mark mark() {
+    ArchiveRecord.Watermark mark() {
         return mark(0);
     }
 
-    ArchiveRecord.Mark mark(long demand) {
-        return new ArchiveRecord.Mark(group, table, lsn, KeyRange.ALL, archive.nowMicros, demand);
+    ArchiveRecord.Watermark mark(long demand) {
+        return new ArchiveRecord.Watermark(
+                group, table, lsn, KeyRange.ALL, archive.nowMicros, demand);
     }
 
     /** Returns a mark with its leader's clock, a second later. */
-    ArchiveRecord.Mark laterMark() {
+    ArchiveRecord.Watermark laterMark() {
         long micros = archive.nowMicros += TestArchive.SECOND;
-        return new ArchiveRecord.Mark(
-                group, table, lsn, KeyRange.ALL, micros, 0, new Dating(micros, Dating.Doubt.NONE));
+        return new ArchiveRecord.Watermark(
+                group,
+                table,
+                lsn,
+                KeyRange.ALL,
+                micros,
+                0,
+                new TimeRecord(micros, TimeRecord.UncertainInterval.NONE));
     }
 
     /** Returns a base that has the versions of these entries. */
     ArchiveRecord[] base(ArchiveRecord.Entry... entries) {
-        List<Version> items =
+        List<ItemVersion> items =
                 Stream.of(entries).flatMap(entry -> entry.versions().stream()).toList();
         return new ArchiveRecord[] {
-            new ArchiveRecord.BasePage(group, table, lsn, lsn, 0, items),
-            new ArchiveRecord.BaseEnd(
+            new ArchiveRecord.FullCopyPage(group, table, lsn, lsn, 0, items),
+            new ArchiveRecord.FullCopyEnd(
                     group, table, lsn, lsn, 1, KeyRange.ALL, items.getLast().timestampMicros()),
             mark()
         };

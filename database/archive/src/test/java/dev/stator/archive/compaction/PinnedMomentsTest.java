@@ -9,7 +9,7 @@ import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments.Reach;
+import dev.stator.protocol.archive.RestorableSpans.TableProgress;
 import dev.stator.protocol.format.ArchiveRecord;
 import java.io.IOException;
 import java.util.Random;
@@ -26,37 +26,37 @@ class PinnedMomentsTest {
             new TestArchive(
                     store,
                     BlockSeal.PLAIN,
-                    ArchivistOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
+                    ArchiverOptions.of(1 << 20).withSizeBoundBytes(BOUND_BYTES));
     private final OneGroup log = new OneGroup(archive, 1);
 
     private Pin pinNow() {
         Pin pin = new Pin(log.table, archive.nowMicros);
         archive.pins.add(pin);
-        assertThat(archive.drain().moments().wholePins()).contains(pin);
+        assertThat(archive.drain().spans().intactPins()).contains(pin);
         return pin;
     }
 
-    private Reach reach() {
-        return archive.drain().moments().reachOf(log.table);
+    private TableProgress reach() {
+        return archive.drain().spans().progressOf(log.table);
     }
 
     @Test
     void aDemandIsReachedOnceAllEntriesBelowItsMarkAreFolded() {
         archive.upload(0, log.put(1, "a"), log.mark(3));
-        assertThat(reach()).isEqualTo(new Reach(3, archive.nowMicros));
+        assertThat(reach()).isEqualTo(new TableProgress(3, archive.nowMicros));
 
         ArchiveRecord.Entry second = log.put(2, "b");
         archive.upload(0, log.mark(4));
-        assertThat(reach().demand()).isEqualTo(3);
+        assertThat(reach().uploadRequest()).isEqualTo(3);
 
         ArchiveRecord.Entry third = log.put(3, "c");
         archive.upload(0, second, log.mark(5));
-        assertThat(reach().demand()).isEqualTo(4);
+        assertThat(reach().uploadRequest()).isEqualTo(4);
 
         archive.upload(0, third);
-        assertThat(reach()).isEqualTo(new Reach(5, archive.nowMicros));
+        assertThat(reach()).isEqualTo(new TableProgress(5, archive.nowMicros));
         archive.succeed();
-        assertThat(reach()).isEqualTo(new Reach(0, archive.nowMicros));
+        assertThat(reach()).isEqualTo(new TableProgress(0, archive.nowMicros));
     }
 
     @Test
@@ -64,7 +64,7 @@ class PinnedMomentsTest {
         ArchiveRecord.Entry ahead = log.put(1, "a");
         long stamped = archive.nowMicros;
         archive.nowMicros -= SECOND;
-        archive.upload(0, ahead, log.mark(ArchiveRecord.Mark.LAST));
+        archive.upload(0, ahead, log.mark(ArchiveRecord.Watermark.LAST));
         archive.drain();
 
         assertThat(log.textsAt(stamped + 999)).containsExactly("a");
@@ -132,7 +132,7 @@ class PinnedMomentsTest {
         archive.confirmClock();
         archive.upload(0, log.mark());
 
-        assertThat(archive.drain().wantedBases()).isEmpty();
+        assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertKeptThroughMerges(pin, "a");
     }
 
@@ -142,7 +142,7 @@ class PinnedMomentsTest {
             archive.succeed();
             archive.nowMicros += DAY;
             archive.upload(0, log.mark());
-            assertThat(archive.drain().moments().wholePins()).containsExactly(pin);
+            assertThat(archive.drain().spans().intactPins()).containsExactly(pin);
         }
     }
 
@@ -179,7 +179,7 @@ class PinnedMomentsTest {
                 .contains(lastMicros);
         Pin pin = new Pin(log.table, lastMicros);
         archive.pins.set(0, pin);
-        assertThat(archive.drain().moments().wholePins()).containsExactly(pin);
+        assertThat(archive.drain().spans().intactPins()).containsExactly(pin);
         archive.drainAfter(2 * DAY);
         assertThat(archive.drainAfter(2 * DAY).windowOf(log.table)).isEmpty();
         assertThat(log.textsAt(lastMicros)).containsExactly("a");
@@ -188,21 +188,21 @@ class PinnedMomentsTest {
     @Test
     void pinsThatFillTheArchiveRaiseAFindingUntilTheyAreGone() throws IOException {
         for (int i = 0; i < 3; i++) {
-            assertThat(archive.drain().moments().isFull()).isFalse();
+            assertThat(archive.drain().spans().isFull()).isFalse();
             log.fill(0, 90, 1000);
             pinNow();
         }
 
         ArchiveStatus status = archive.drain();
-        assertThat(status.moments().isFull()).isTrue();
+        assertThat(status.spans().isFull()).isTrue();
         assertThat(status.findings())
                 .singleElement()
                 .matches(finding -> finding.kind() == Kind.TOO_LARGE && finding.isOpen());
-        assertThat(status.moments().wholePins()).hasSize(3);
+        assertThat(status.spans().intactPins()).hasSize(3);
 
         archive.pins.subList(0, 2).clear();
         status = archive.drain();
-        assertThat(status.moments().isFull()).isFalse();
+        assertThat(status.spans().isFull()).isFalse();
         assertThat(status.findings()).noneMatch(ArchiveStatus.Finding::isOpen);
         assertThat(archive.itemsAt(log.table, archive.pins.getFirst().micros())).hasSize(90);
     }
@@ -217,11 +217,11 @@ class PinnedMomentsTest {
         archive.confirmClock();
         archive.upload(0, log.laterMark());
         archive.drain();
-        assertThat(log.fill(0, 600, 1000).moments().givenUp()).containsExactly(log.table);
+        assertThat(log.fill(0, 600, 1000).spans().oversized()).containsExactly(log.table);
 
         archive.options = archive.options.withSizeBoundBytes(10 * BOUND_BYTES);
         archive.succeed();
-        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
+        assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
         archive.upload(0, log.base(log.put(1, "a")));
         archive.upload(0, log.laterMark());
         archive.drain();
@@ -238,10 +238,10 @@ class PinnedMomentsTest {
 
         ArchiveStatus status = log.fill(0, 600, 1000);
 
-        assertThat(status.moments().givenUp()).containsExactly(log.table);
-        assertThat(status.moments().isFull()).isFalse();
+        assertThat(status.spans().oversized()).containsExactly(log.table);
+        assertThat(status.spans().isFull()).isFalse();
         assertThat(status.manifest().storedBytes()).isLessThan(30_000);
-        assertThat(status.wantedBases()).isEmpty();
+        assertThat(status.wantedFullCopies()).isEmpty();
         assertThat(archive.itemsAt(log.table, pin.micros())).isEqualTo(items);
     }
 }

@@ -2,19 +2,19 @@ package dev.stator.archive.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.archive.manifest.Chain;
+import dev.stator.archive.manifest.ArchivedLog;
 import dev.stator.archive.manifest.Span;
-import dev.stator.archive.sortedrun.LayerKey;
 import dev.stator.archive.sortedrun.Rank;
+import dev.stator.archive.sortedrun.SortedRunKey;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.BaseEnd;
-import dev.stator.protocol.format.ArchiveRecord.BasePage;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyEnd;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyPage;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
@@ -38,9 +38,9 @@ class TableBoundsTest {
     private DraftTable table = new DraftTable(TABLE, 0);
 
     TableBoundsTest() {
-        var _ = table.keepFor(100, 0, 0);
-        table.chain(LOWER).begin(new Span(rangeOf(LOWER), 0, 0, 0), 0);
-        table.chain(UPPER).begin(new Span(rangeOf(UPPER), 0, 0, 0), 0);
+        var _ = table.retainFor(100, 0, 0);
+        table.log(LOWER).begin(new Span(rangeOf(LOWER), 0, 0, 0), 0);
+        table.log(UPPER).begin(new Span(rangeOf(UPPER), 0, 0, 0), 0);
     }
 
     private static KeyRange rangeOf(GroupId group) {
@@ -51,13 +51,13 @@ class TableBoundsTest {
 
     private void entries(GroupId group, long... lsns) {
         for (long lsn : lsns) {
-            assertThat(table.chain(group).addEntry(lsn)).as("LSN %d is new", lsn).isTrue();
-            table.handOver(table.chain(group));
+            assertThat(table.log(group).addEntry(lsn)).as("LSN %d is new", lsn).isTrue();
+            table.passSpanToChildren(table.log(group));
         }
     }
 
     private void mark(GroupId group, long lsn, long micros) {
-        table.chain(group).add(new Chain.Mark(lsn, micros));
+        table.log(group).add(new ArchivedLog.Watermark(lsn, micros));
     }
 
     /** The next archivist knows only what the manifest has. */
@@ -70,10 +70,10 @@ class TableBoundsTest {
     }
 
     private boolean base(GroupId group, long lsn, long validFromMicros) {
-        BaseEnd end = new BaseEnd(group, TABLE, lsn, 1, 0, rangeOf(group), validFromMicros);
-        boolean isTaken = table.chain(group).addEnd(NODE, end);
+        FullCopyEnd end = new FullCopyEnd(group, TABLE, lsn, 1, 0, rangeOf(group), validFromMicros);
+        boolean isTaken = table.log(group).addEnd(NODE, end);
         if (isTaken) {
-            table.beginAt(table.chain(group), end);
+            table.beginAt(table.log(group), end);
         }
         return isTaken;
     }
@@ -110,7 +110,7 @@ class TableBoundsTest {
         for (String lsn : lsns.split(" ", -1)) {
             entries(LOWER, Long.parseLong(lsn));
             handToSuccessor();
-            assertThat(table.chain(LOWER).addEntry(Long.parseLong(lsn)))
+            assertThat(table.log(LOWER).addEntry(Long.parseLong(lsn)))
                     .as("a second copy is needed")
                     .isFalse();
         }
@@ -129,7 +129,7 @@ class TableBoundsTest {
         entries(LOWER, 1, 3);
 
         assertThat(window().latestMicros()).isEqualTo(10);
-        table.chain(LOWER).breakAbove(0);
+        table.log(LOWER).breakAbove(0);
         assertThat(base(LOWER, 33, 40)).as("a base below the highest entry").isFalse();
         assertThat(base(LOWER, 34, 40)).isTrue();
     }
@@ -137,7 +137,7 @@ class TableBoundsTest {
     @Test
     void soDoesTheChildOfASplitWhichHasOnlyTheMarksBeforeIt() {
         mark(LOWER, 0, 99);
-        table.chain(UPPER).add(new Chain.Split(3, CHILD, rangeOf(CHILD)));
+        table.log(UPPER).add(new ArchivedLog.Split(3, CHILD, rangeOf(CHILD)));
         mark(UPPER, 1, 10);
         mark(UPPER, 2, 20);
         mark(UPPER, 4, 40);
@@ -146,10 +146,10 @@ class TableBoundsTest {
         assertThat(window().latestMicros()).isEqualTo(10);
         assertThat(table.find(CHILD)).isNull();
 
-        table.chain(UPPER).thinnedBelow(2);
+        table.log(UPPER).versionsDroppedBelow(2);
         entries(UPPER, 2);
         assertThat(window().latestMicros()).isEqualTo(20);
-        assertThat(table.chain(CHILD).exactFromLsn()).isEqualTo(2);
+        assertThat(table.log(CHILD).exactFromLsn()).isEqualTo(2);
         mark(CHILD, 3, 50);
         assertThat(window().latestMicros()).isEqualTo(40);
     }
@@ -159,30 +159,30 @@ class TableBoundsTest {
         GroupId parent = new GroupId(4);
         GroupId grandchild = new GroupId(5);
         table = new DraftTable(TABLE, 0);
-        table.chain(parent).add(new Chain.Split(3, UPPER, rangeOf(UPPER)));
-        table.chain(UPPER).add(new Chain.Split(4, grandchild, rangeOf(CHILD)));
+        table.log(parent).add(new ArchivedLog.Split(3, UPPER, rangeOf(UPPER)));
+        table.log(UPPER).add(new ArchivedLog.Split(4, grandchild, rangeOf(CHILD)));
         entries(UPPER, 4);
         entries(parent, 2, 3, 4);
         mark(parent, 2, 20);
         mark(parent, 4, 40);
         demanded(UPPER, 0, 7);
-        assertThat(table.chain(UPPER).demanded()).isEmpty();
+        assertThat(table.log(UPPER).requested()).isEmpty();
         handToSuccessor();
-        table.beginAt(table.chain(parent), new BaseEnd(parent, TABLE, 1, 1, 0, KeyRange.ALL, 10));
+        table.beginAt(table.log(parent), new FullCopyEnd(parent, TABLE, 1, 1, 0, KeyRange.ALL, 10));
 
         assertThat(window()).isEqualTo(new Window(TABLE, 10, 20, List.of()));
-        assertThat(table.chain(grandchild).hasSpan()).isTrue();
+        assertThat(table.log(grandchild).hasSpan()).isTrue();
     }
 
     @Test
     void aChildWhoseVersionsAreInDoubtTakesNoSpanOver() {
         mark(LOWER, 0, 99);
         entries(CHILD, 3);
-        table.chain(CHILD).breakAbove(0);
+        table.log(CHILD).breakAbove(0);
         mark(CHILD, 3, 99);
         entries(UPPER, 1);
         mark(UPPER, 1, 10);
-        table.chain(UPPER).add(new Chain.Split(2, CHILD, rangeOf(CHILD)));
+        table.log(UPPER).add(new ArchivedLog.Split(2, CHILD, rangeOf(CHILD)));
         entries(UPPER, 2);
         mark(UPPER, 2, 99);
 
@@ -220,33 +220,34 @@ class TableBoundsTest {
     void aBaseCountsOnlyWithAllItsOwnPages(String pages, boolean isWhole) {
         for (String page : pages.split(" ", -1)) {
             var _ =
-                    table.chain(LOWER)
+                    table.log(LOWER)
                             .addPage(
                                     TestArchive.node(page.charAt(0) - '0'),
-                                    new BasePage(
+                                    new FullCopyPage(
                                             LOWER,
                                             TABLE,
                                             5,
                                             page.charAt(1) - '0',
                                             page.charAt(2) - '0',
                                             List.of()));
-            table.age(0, 0);
+            table.advanceHorizon(0, 0);
             handToSuccessor();
         }
 
         assertThat(
-                        table.chain(LOWER)
+                        table.log(LOWER)
                                 .addEnd(
                                         NODE,
-                                        new BaseEnd(LOWER, TABLE, 5, 1, 2, rangeOf(LOWER), 0)))
+                                        new FullCopyEnd(LOWER, TABLE, 5, 1, 2, rangeOf(LOWER), 0)))
                 .isEqualTo(isWhole);
     }
 
     // ---- What a backup waits for
 
     private void demanded(GroupId group, long lsn, long demand) {
-        table.chain(group)
-                .noteDemand(new ArchiveRecord.Mark(group, TABLE, lsn, rangeOf(group), 0, demand));
+        table.log(group)
+                .noteRequest(
+                        new ArchiveRecord.Watermark(group, TABLE, lsn, rangeOf(group), 0, demand));
     }
 
     @ParameterizedTest
@@ -256,24 +257,24 @@ class TableBoundsTest {
         demanded(UPPER, 0, 6);
         demanded(LOWER, 0, lower);
         demanded(UPPER, upperLsn, upper);
-        table.stamped(30);
-        table.stamped(20);
+        table.noteTimestamp(30);
+        table.noteTimestamp(20);
 
-        assertThat(table.reach()).isEqualTo(new ArchivedMoments.Reach(reached, 30));
+        assertThat(table.progress()).isEqualTo(new RestorableSpans.TableProgress(reached, 30));
     }
 
     @Test
     void aDeletedTableIsSettledBeyondItsLastWriteOnlyWithTheLastMarkOfEachGroup() {
         mark(LOWER, 0, 10);
         mark(UPPER, 0, 10);
-        table.stamped(50);
-        demanded(LOWER, 0, ArchiveRecord.Mark.LAST);
+        table.noteTimestamp(50);
+        demanded(LOWER, 0, ArchiveRecord.Watermark.LAST);
         demanded(UPPER, 0, 6);
-        table.settleIfLast();
+        table.closeIfLast();
         assertThat(window().latestMicros()).isEqualTo(10);
 
-        demanded(UPPER, 0, ArchiveRecord.Mark.LAST);
-        table.settleIfLast();
+        demanded(UPPER, 0, ArchiveRecord.Watermark.LAST);
+        table.closeIfLast();
         assertThat(window().latestMicros()).isEqualTo(1_050);
     }
 
@@ -291,11 +292,11 @@ class TableBoundsTest {
             long now, long lower, long upper, long slack, long horizon) {
         mark(LOWER, 0, lower);
         mark(UPPER, 0, upper);
-        table.age(now, slack);
+        table.advanceHorizon(now, slack);
         assertThat(window().earliestMicros()).isEqualTo(horizon);
 
-        assertThat(table.keepFor(300, 0, now)).isTrue();
-        table.age(now, slack);
+        assertThat(table.retainFor(300, 0, now)).isTrue();
+        table.advanceHorizon(now, slack);
         assertThat(window().earliestMicros()).isEqualTo(horizon);
     }
 
@@ -307,7 +308,7 @@ class TableBoundsTest {
         mark(LOWER, 5, 900);
         assertThat(base(LOWER, 5, 60)).isTrue();
         var _ = table.pin(pin == 0 ? List.of() : List.of(pin));
-        table.age(now, 0);
+        table.advanceHorizon(now, 0);
 
         assertThat(table.toHistory().ended()).hasSize(stays ? 1 : 0);
     }
@@ -317,12 +318,12 @@ class TableBoundsTest {
         mark(LOWER, 0, 900);
         mark(UPPER, 0, 900);
         assertThat(table.pin(List.of(200L))).isTrue();
-        table.age(500, 0);
+        table.advanceHorizon(500, 0);
         assertThat(table.pin(List.of(200L, 399L, 400L, 450L))).isTrue();
-        assertThat(table.toHistory().wholePins()).containsExactly(200L, 400L, 450L);
+        assertThat(table.toHistory().intactPins()).containsExactly(200L, 400L, 450L);
 
         table.keepPinsOnly();
-        assertThat(table.toHistory().wholePins()).containsExactly(200L, 400L, 450L);
+        assertThat(table.toHistory().intactPins()).containsExactly(200L, 400L, 450L);
         assertThat(table.toHistory().window(0)).isEmpty();
     }
 
@@ -333,7 +334,7 @@ class TableBoundsTest {
         assertThat(table.hasExpired(1_130, 30)).isFalse();
         assertThat(table.hasExpired(1_131, 30)).isTrue();
 
-        assertThat(table.keepFor(100, 0, 1_050)).isTrue();
+        assertThat(table.retainFor(100, 0, 1_050)).isTrue();
         assertThat(table.hasExpired(9_000, 30)).isFalse();
     }
 
@@ -357,9 +358,9 @@ class TableBoundsTest {
         mark(LOWER, 4, 385);
         mark(LOWER, 6, 900);
         var _ = table.pin(pin == 0 ? List.of() : List.of(pin));
-        table.age(500, 0);
-        Thinning thinning = new Thinning(table.toHistory(), new HashMap<>());
-        thinning.beginKey(LayerKey.of(TABLE, OneGroup.key(1)));
+        table.advanceHorizon(500, 0);
+        MergeFilter thinning = new MergeFilter(table.toHistory(), new HashMap<>());
+        thinning.beginKey(SortedRunKey.of(TABLE, OneGroup.key(1)));
 
         assertThat(
                         Stream.of(versions.split(" ", -1))
@@ -378,9 +379,9 @@ class TableBoundsTest {
 
     /** Returns whether a merge keeps the only version of a key of a group. */
     private boolean keeps(GroupId group, long rank) {
-        Thinning thinning = new Thinning(table.toHistory(), new HashMap<>());
-        thinning.beginKey(LayerKey.of(TABLE, PlacementKey.FIRST));
-        thinning.beginKey(LayerKey.of(TABLE, rangeOf(group).from().next()));
+        MergeFilter thinning = new MergeFilter(table.toHistory(), new HashMap<>());
+        thinning.beginKey(SortedRunKey.of(TABLE, PlacementKey.FIRST));
+        thinning.beginKey(SortedRunKey.of(TABLE, rangeOf(group).from().next()));
         return thinning.keeps(rank, 1);
     }
 
@@ -390,31 +391,33 @@ class TableBoundsTest {
         mark(LOWER, 5, 30);
         assertThat(base(LOWER, 9, 40)).isTrue();
         mark(LOWER, 9, 900);
-        table.age(130, 0);
+        table.advanceHorizon(130, 0);
         assertThat(keeps(LOWER, Rank.ofEntry(5))).isFalse();
-        assertThat(keeps(LOWER, Rank.ofBase(5))).isTrue();
+        assertThat(keeps(LOWER, Rank.ofFullCopy(5))).isTrue();
         assertThat(keeps(LOWER, Rank.ofEntry(6))).isTrue();
         assertThat(keeps(UPPER, Rank.ofEntry(1))).isTrue();
 
-        table.age(131, 0);
-        assertThat(keeps(LOWER, Rank.ofBase(5))).isFalse();
+        table.advanceHorizon(131, 0);
+        assertThat(keeps(LOWER, Rank.ofFullCopy(5))).isFalse();
         assertThat(keeps(LOWER, Rank.ofEntry(9))).isFalse();
-        assertThat(keeps(LOWER, Rank.ofBase(9))).isTrue();
+        assertThat(keeps(LOWER, Rank.ofFullCopy(9))).isTrue();
     }
 
     @Test
     void itAlsoKeepsWhatAnUnfinishedBaseOrAGroupWithoutASpanMayNeed() {
         assertThat(base(LOWER, 5, 20)).isTrue();
         mark(LOWER, 5, 900);
-        table.age(120, 0);
-        assertThat(keeps(LOWER, Rank.ofBase(9))).isFalse();
-        assertThat(table.chain(LOWER).addPage(NODE, new BasePage(LOWER, TABLE, 9, 1, 0, List.of())))
+        table.advanceHorizon(120, 0);
+        assertThat(keeps(LOWER, Rank.ofFullCopy(9))).isFalse();
+        assertThat(
+                        table.log(LOWER)
+                                .addPage(NODE, new FullCopyPage(LOWER, TABLE, 9, 1, 0, List.of())))
                 .isTrue();
-        assertThat(keeps(LOWER, Rank.ofBase(9))).isTrue();
+        assertThat(keeps(LOWER, Rank.ofFullCopy(9))).isTrue();
 
         assertThat(keeps(LOWER, Rank.ofEntry(3))).isFalse();
         entries(CHILD, 3);
-        table.chain(new GroupId(4)).breakAbove(7);
+        table.log(new GroupId(4)).breakAbove(7);
         assertThat(keeps(LOWER, Rank.ofEntry(3))).isTrue();
     }
 }

@@ -16,9 +16,9 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Claim;
+import dev.stator.protocol.archive.ArchiveAssignment.ConfirmedUploads;
 import dev.stator.protocol.archive.ArchiveAssignment.Partition;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
-import dev.stator.protocol.archive.ArchiveAssignment.Vouched;
 import dev.stator.protocol.archive.ArchiveReport.Contradiction;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
 import dev.stator.protocol.archive.ArchiveStatus;
@@ -45,8 +45,8 @@ final class TestArchive {
 
     final FaultyStore store;
     final BlockSeal seal;
-    ArchivistOptions options;
-    Archivist archivist;
+    ArchiverOptions options;
+    Archiver archivist;
     long epochNumber = 7;
     long nowMicros = 1_800_000_000L * SECOND;
     private long jumpedMicros;
@@ -62,15 +62,15 @@ final class TestArchive {
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
     final Map<TableId, ArchiveAssignment.Table> tables = new TreeMap<>();
     final List<Pin> pins = new ArrayList<>();
-    final List<ArchiveAssignment.Need> needs = new ArrayList<>();
+    final List<ArchiveAssignment.EpochNeed> needs = new ArrayList<>();
     final List<Contradiction> contradictions = new ArrayList<>();
     final List<List<Uploaded>> uploads = new ArrayList<>();
 
-    TestArchive(FaultyStore store, BlockSeal seal, ArchivistOptions options) {
+    TestArchive(FaultyStore store, BlockSeal seal, ArchiverOptions options) {
         this.store = store;
         this.seal = seal;
         this.options = options;
-        archivist = new Archivist(store, seal, CLUSTER, options);
+        archivist = new Archiver(store, seal, CLUSTER, options);
         for (int node = 0; node < NODES; node++) {
             uploads.add(new ArrayList<>(List.of(new Uploaded(1, 0))));
         }
@@ -95,11 +95,11 @@ final class TestArchive {
     String upload(int node, List<? extends List<? extends ArchiveRecord>> blocks) {
         Uploaded last = uploads.get(node).removeLast();
         LogObjectName name =
-                new LogObjectName(CLUSTER, node(node), last.run(), last.sequence() + 1);
+                new LogObjectName(CLUSTER, node(node), last.incarnation(), last.sequence() + 1);
         LogObjectWriter writer = new LogObjectWriter(name, seal);
         blocks.forEach(writer::add);
         store.objects.create(name.toString(), writer.finish());
-        uploads.get(node).add(new Uploaded(name.run(), name.sequence()));
+        uploads.get(node).add(new Uploaded(name.incarnation(), name.sequence()));
         return name.toString();
     }
 
@@ -108,19 +108,19 @@ final class TestArchive {
     }
 
     void restart(int node) {
-        uploads.get(node).add(new Uploaded(uploads.get(node).getLast().run() + 1, 0));
+        uploads.get(node).add(new Uploaded(uploads.get(node).getLast().incarnation() + 1, 0));
     }
 
     /** Begins a tenure with an archivist of its own. */
     void succeed() {
         tokens.add(tokens.getLast() + 1_000_000);
-        archivist = new Archivist(store, seal, CLUSTER, options);
+        archivist = new Archiver(store, seal, CLUSTER, options);
     }
 
     ArchiveAssignment assignment() {
-        List<Vouched> vouched = new ArrayList<>();
+        List<ConfirmedUploads> vouched = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
-            vouched.add(new Vouched(node(node), uploads.get(node)));
+            vouched.add(new ConfirmedUploads(node(node), uploads.get(node)));
         }
         return new ArchiveAssignment(
                 new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed, inheritedMillis),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.objects.BlockSeal;
-import dev.stator.archive.scrub.ArchiveWitness;
+import dev.stator.archive.scrub.ScrubArchiveReader;
 import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.format.ArchiveRecord;
@@ -23,17 +23,17 @@ import org.junit.jupiter.api.Test;
 class WitnessedArchiveTest {
     private final TestArchive archive =
             new TestArchive(
-                    new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+                    new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
     private final List<String> items = new ArrayList<>();
     private long nowNanos;
-    private final ArchiveWitness witness =
-            new ArchiveWitness(_ -> archive.reader(), () -> nowNanos);
+    private final ScrubArchiveReader witness =
+            new ScrubArchiveReader(_ -> archive.reader(), () -> nowNanos);
     private ArchiveRecord.Entry last;
 
     @BeforeEach
     void foldTwoEntries() {
-        witness.obey(
+        witness.apply(
                 new ArchiveOrders(archive.epochNumber, true, List.of(log.table), List.of(), 0));
         ArchiveRecord.Entry first = log.put(1, "old");
         last = log.put(1, "new");
@@ -72,14 +72,14 @@ class WitnessedArchiveTest {
         read(log.group, 2, 2);
         witness.contradict(log.group, 2);
         assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.GAP);
-        archive.contradictions.addAll(witness.doubts().contradictions());
-        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
+        archive.contradictions.addAll(witness.scrubRequests().contradictions());
+        assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
         assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.GAP);
 
         archive.upload(0, log.base(last, log.put(2, "later")));
         archive.drain();
         assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.SUPERSEDED);
         assertThat(read(log.group, 3, 3)).isEqualTo(Outcome.READ);
-        assertThat(witness.doubts().contradictions()).isEmpty();
+        assertThat(witness.scrubRequests().contradictions()).isEmpty();
     }
 }

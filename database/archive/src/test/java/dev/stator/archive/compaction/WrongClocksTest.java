@@ -17,9 +17,9 @@ import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.format.ArchiveRecord.Entry;
-import dev.stator.protocol.format.ArchiveRecord.Mark;
-import dev.stator.protocol.format.Dating;
-import dev.stator.protocol.format.Dating.Doubt;
+import dev.stator.protocol.format.ArchiveRecord.Watermark;
+import dev.stator.protocol.format.TimeRecord;
+import dev.stator.protocol.format.TimeRecord.UncertainInterval;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
 import java.util.List;
@@ -35,21 +35,21 @@ class WrongClocksTest {
 
     private final FaultyStore store = new FaultyStore(new Random(1));
     private final TestArchive archive =
-            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+            new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
 
-    private Mark mark(GroupId group, KeyRange range) {
-        return new Mark(
+    private Watermark mark(GroupId group, KeyRange range) {
+        return new Watermark(
                 group,
                 log.table,
                 log.lsn,
                 range,
                 archive.nowMicros,
                 0,
-                new Dating(archive.nowMicros, Doubt.NONE));
+                new TimeRecord(archive.nowMicros, UncertainInterval.NONE));
     }
 
-    private Mark mark() {
+    private Watermark mark() {
         return mark(log.group, KeyRange.ALL);
     }
 
@@ -69,13 +69,13 @@ class WrongClocksTest {
         return entry;
     }
 
-    private Entry doubted(Entry entry, Doubt doubt) {
+    private Entry doubted(Entry entry, UncertainInterval doubt) {
         return new Entry(
                 log.group,
                 log.table,
                 entry.lsn(),
                 entry.versions(),
-                new Dating(entry.versions().getFirst().timestampMicros(), doubt));
+                new TimeRecord(entry.versions().getFirst().timestampMicros(), doubt));
     }
 
     private void assertRefused(long micros) {
@@ -87,7 +87,7 @@ class WrongClocksTest {
 
     private Pin pin(long micros) {
         archive.pins.add(new Pin(log.table, micros));
-        assertThat(archive.drain().moments().wholePins()).containsAll(archive.pins);
+        assertThat(archive.drain().spans().intactPins()).containsAll(archive.pins);
         return archive.pins.getLast();
     }
 
@@ -105,7 +105,8 @@ class WrongClocksTest {
     void writesOfALeaderThatWasAheadCountFromTheNextMark(long aheadMicros) throws IOException {
         long before = fold(log.put(1, "a"));
         archive.nowMicros += SECOND;
-        Doubt jump = Doubt.between(archive.nowMicros, archive.nowMicros + aheadMicros);
+        UncertainInterval jump =
+                UncertainInterval.between(archive.nowMicros, archive.nowMicros + aheadMicros);
         archive.upload(1, doubted(putOffBy(aheadMicros, 1, "ahead"), jump));
         archive.drain();
         archive.succeed();
@@ -117,7 +118,7 @@ class WrongClocksTest {
         assertThat(archive.drain().findings())
                 .singleElement()
                 .matches(finding -> !finding.isOpen());
-        assertThat(archive.drain().moments().reachOf(log.table).highestMicros())
+        assertThat(archive.drain().spans().progressOf(log.table).highestMicros())
                 .isLessThan(after + SECOND);
 
         pin(after);
@@ -133,7 +134,7 @@ class WrongClocksTest {
         fold(
                 doubted(
                         putOffBy(5 * SECOND, 1, "b"),
-                        new Doubt(gap.fromMicros(), gap.toMicros(), false)));
+                        new UncertainInterval(gap.fromMicros(), gap.toMicros(), false)));
         assertThat(archive.drain().findings()).singleElement().matches(Finding::isOpen);
         archive.nowMicros += 30 * SECOND;
         fold();
@@ -152,7 +153,12 @@ class WrongClocksTest {
         fold(log.put(1, "b"));
         archive.jump(YEAR);
         archive.succeed();
-        Pin pin = pin(fold(doubted(log.put(2, "backed up"), Doubt.between(0, archive.nowMicros))));
+        Pin pin =
+                pin(
+                        fold(
+                                doubted(
+                                        log.put(2, "backed up"),
+                                        UncertainInterval.between(0, archive.nowMicros))));
         fold(log.put(2, "ahead"));
         assertThat(log.window().contains(first)).isTrue();
         archive.jump(-YEAR);
@@ -181,7 +187,10 @@ class WrongClocksTest {
         long before = fold(log.put(1, "a"));
         archive.jump(HOUR);
         long ahead =
-                fold(doubted(log.put(1, "b"), new Doubt(before - YEAR, archive.nowMicros, true)));
+                fold(
+                        doubted(
+                                log.put(1, "b"),
+                                new UncertainInterval(before - YEAR, archive.nowMicros, true)));
 
         assertThat(log.textsAt(before)).containsExactly("a");
         assertRefused(before + 2 * SECOND);
@@ -200,9 +209,13 @@ class WrongClocksTest {
     void aGroupWithoutWritesTellsOfAJumpInItsMark() throws IOException {
         long before = fold(log.put(1, "a"));
         archive.jump(HOUR);
-        Dating dating =
-                new Dating(archive.nowMicros, Doubt.between(before + SECOND, archive.nowMicros));
-        fold(new Mark(log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
+        TimeRecord dating =
+                new TimeRecord(
+                        archive.nowMicros,
+                        UncertainInterval.between(before + SECOND, archive.nowMicros));
+        fold(
+                new Watermark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
 
         assertThat(log.textsAt(before)).containsExactly("a");
         assertRefused(before + 2 * SECOND);
@@ -212,10 +225,12 @@ class WrongClocksTest {
     void aLateMarkThatWidensAGapIsReported() throws IOException {
         long earlier = momentBefore(HOUR / 2);
         archive.nowMicros += SECOND;
-        Doubt behind = Doubt.between(archive.nowMicros - YEAR, archive.nowMicros);
-        Dating dating = new Dating(archive.nowMicros, behind);
-        Mark late =
-                new Mark(log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating);
+        UncertainInterval behind =
+                UncertainInterval.between(archive.nowMicros - YEAR, archive.nowMicros);
+        TimeRecord dating = new TimeRecord(archive.nowMicros, behind);
+        Watermark late =
+                new Watermark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating);
         fold(doubted(log.put(1, "b"), behind));
         fold(log.put(1, "c"));
         assertThat(log.textsAt(earlier)).containsExactly("a");
@@ -244,7 +259,10 @@ class WrongClocksTest {
     void marksThatOvertakeAnEntryDoNotShortenItsDoubt() {
         fold(log.put(1, "a"));
         long jumped = archive.nowMicros + SECOND;
-        Entry ahead = doubted(putOffBy(HOUR, 1, "ahead"), Doubt.between(jumped, jumped + HOUR));
+        Entry ahead =
+                doubted(
+                        putOffBy(HOUR, 1, "ahead"),
+                        UncertainInterval.between(jumped, jumped + HOUR));
         archive.nowMicros += 90 * SECOND;
         fold();
         archive.upload(1, ahead);
@@ -258,7 +276,10 @@ class WrongClocksTest {
     void aJumpThatIsUndoneInTimeKeepsThePastHoweverLateItIsConfirmed() throws IOException {
         long before = momentBefore(SECOND);
         archive.jump(HOUR);
-        fold(doubted(log.put(2, "b"), Doubt.between(archive.nowMicros - HOUR, archive.nowMicros)));
+        fold(
+                doubted(
+                        log.put(2, "b"),
+                        UncertainInterval.between(archive.nowMicros - HOUR, archive.nowMicros)));
         archive.nowMicros += 2_400 * SECOND;
         fold();
         archive.jump(-HOUR);
@@ -345,9 +366,9 @@ class WrongClocksTest {
     @Test
     void aMarkThatIsUploadedLateOrFarBehindAloneRefusesNothing() {
         fold(log.put(1, "a"));
-        Mark late = mark();
+        Watermark late = mark();
         archive.jump(-YEAR);
-        Mark behind = mark();
+        Watermark behind = mark();
         archive.jump(YEAR);
         archive.nowMicros += HOUR;
         fold();
@@ -391,7 +412,12 @@ class WrongClocksTest {
                 new Manifest.Head(Manifest.VERSION, published.head().number(), 0, nowMicros, 0, 0);
         assertThat(
                         manifests.publish(
-                                new LastFold(archive.epoch(), published, head, 1 << 20, _ -> true)
+                                new FinalCompaction(
+                                                archive.epoch(),
+                                                published,
+                                                head,
+                                                1 << 20,
+                                                _ -> true)
                                         .finish()))
                 .isTrue();
     }
@@ -431,9 +457,9 @@ class WrongClocksTest {
     void aLostPartTakesTheMomentsAtWhichItsVersionsCountEarly() {
         fold(log.put(1, "a"));
         Pin pin = pin(fold(putOffBy(YEAR, 1, "ahead")));
-        store.objects.delete(store.names(archive.epoch().layersPrefix()).getLast());
+        store.objects.delete(store.names(archive.epoch().sortedRunsPrefix()).getLast());
         archive.checkDemand = 1;
-        assertThat(archive.drain().moments().lostPins()).containsKey(pin);
+        assertThat(archive.drain().spans().lostPins()).containsKey(pin);
     }
 
     @Test
@@ -469,7 +495,7 @@ class WrongClocksTest {
     void anUpgradeKeepsTheBackupsAndBeginsTheWindowAnew() throws IOException {
         Pin pin = liftBelowTheLevel();
         long lacking = archive.nowMicros;
-        archive.level = FeatureLevel.DATINGS;
+        archive.level = FeatureLevel.TIME_RECORDS;
         archive.succeed();
         assertRefused(lacking);
         assertThat(log.textsAt(fold(log.put(3, "c")))).containsExactly("ahead", "lifted", "c");
@@ -495,7 +521,7 @@ class WrongClocksTest {
         archive.epochNumber++;
         archive.succeed();
         archive.jump(YEAR);
-        assertThat(archive.drain().moments().retentionMicros()).isEqualTo(rightMicros);
+        assertThat(archive.drain().spans().retentionMicros()).isEqualTo(rightMicros);
     }
 
     @Test
@@ -538,12 +564,12 @@ class WrongClocksTest {
         long before = fold(log.put(1, "a"));
         Entry ahead = log.put(1, "b");
         long now = archive.nowMicros;
-        Dating dating = new Dating(now, new Doubt(before + 1, now, false));
+        TimeRecord dating = new TimeRecord(now, new UncertainInterval(before + 1, now, false));
         String name =
                 archive.upload(
                         0,
                         ahead,
-                        new Mark(log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
+                        new Watermark(log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
         byte[] bytes = store.objects.read(name);
         store.replace(name, new byte[bytes.length]);
         long after = fold(log.put(1, "c"));

@@ -22,11 +22,11 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.importexport.BucketPath;
 import dev.stator.protocol.importexport.ExportFilter;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -97,14 +97,14 @@ class IncrementalExportTest {
         ItemSource.Entry either = first.or(() -> second).orElseThrow();
         changes.put(
                 either.key(),
-                new ExportRecord.Changed(
+                new ExportRecord.Incremental(
                         micros,
                         KEY.keyOf(either.item().item()),
                         second.map(it -> it.item().item()),
                         first.map(it -> it.item().item())));
     }
 
-    private ItemSource.Cursor open(TableMoment moment, KeyRange range) {
+    private ItemSource.Cursor open(RestorePoint moment, KeyRange range) {
         assertThat(moment.atMicros()).isIn(BEFORE_MICROS, LAST_MICROS);
         Iterator<ItemSource.Entry> entries =
                 (moment.atMicros() == BEFORE_MICROS ? before : after)
@@ -122,19 +122,19 @@ class IncrementalExportTest {
 
     private List<ExportRecord> export(ExportFilter filter, Optional<PlacementKey> checkpoint)
             throws IOException {
-        TransferSpec spec =
-                new TransferSpec.Export(
+        ImportExportSpec spec =
+                new ImportExportSpec.Export(
                         new BucketPath("own", Optional.empty(), Optional.empty()),
-                        TransferSpec.Format.DYNAMODB_JSON,
+                        ImportExportSpec.Format.DYNAMODB_JSON,
                         true,
                         Optional.of(2_000L),
                         Optional.of(
-                                new TransferSpec.Increment(
-                                        1_000, TransferSpec.View.NEW_AND_OLD_IMAGES)),
-                        TransferSpec.Sse.NONE,
+                                new ImportExportSpec.Increment(
+                                        1_000, ImportExportSpec.View.NEW_AND_OLD_IMAGES)),
+                        ImportExportSpec.Sse.NONE,
                         filter);
-        Transfer export =
-                new Transfer(
+        ImportExport export =
+                new ImportExport(
                         9,
                         TABLE,
                         "local",
@@ -142,10 +142,10 @@ class IncrementalExportTest {
                         spec,
                         2_000,
                         2_000,
-                        Transfer.Outcome.inProgress(Transfer.Counts.NONE));
-        List<TableMoment> moments =
-                export.moments().stream()
-                        .map(micros -> new TableMoment(1, TABLE.id(), micros))
+                        ImportExport.Outcome.inProgress(ImportExport.Counts.NONE));
+        List<RestorePoint> moments =
+                export.pointsInTime().stream()
+                        .map(micros -> new RestorePoint(1, TABLE.id(), micros))
                         .toList();
         ExportRecords records =
                 new ExportRecords(
@@ -153,13 +153,14 @@ class IncrementalExportTest {
                         new JobOrder.Export(export, moments),
                         new JobProgress(checkpoint, 0, 0));
         List<ExportRecord> found = new ArrayList<>();
-        for (ExportRecords.Next next = next(records); next != null; next = next(records)) {
+        for (ExportRecords.KeyResult next = next(records); next != null; next = next(records)) {
             next.record().ifPresent(found::add);
         }
         return found;
     }
 
-    private static ExportRecords.@Nullable Next next(ExportRecords records) throws IOException {
+    private static ExportRecords.@Nullable KeyResult next(ExportRecords records)
+            throws IOException {
         try {
             return records.next();
         } catch (MissingObjectException _) {
@@ -197,7 +198,7 @@ class IncrementalExportTest {
     @Test
     void aKeyConditionHoldsAfterEachCheckpointWhicheverReadFails() throws IOException {
         for (var change : changes.entrySet()) {
-            Item keys = ((ExportRecord.Changed) change.getValue()).keys();
+            Item keys = ((ExportRecord.Incremental) change.getValue()).keys();
             SequencedMap<String, AttributeValue> values =
                     new TreeMap<>(Map.of(":pk", Objects.requireNonNull(keys.get("pk"))));
             ExportFilter filter =

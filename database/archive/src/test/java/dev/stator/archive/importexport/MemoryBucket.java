@@ -1,7 +1,7 @@
 package dev.stator.archive.importexport;
 
 import dev.stator.interchange.files.ExportLayout;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -81,7 +81,7 @@ final class MemoryBucket implements Bucket {
     }
 
     @Override
-    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+    public void write(String key, byte[] content, ImportExportSpec.Sse sse) throws IOException {
         writeFault.apply(++writes, content);
         if (!dropsWrites || writes % 2 == 0) {
             objects.put(key, content);

@@ -19,7 +19,7 @@ import dev.stator.protocol.jobs.JobWorker.State;
 import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.protocol.jobs.LoadPort.Outcome;
 import dev.stator.protocol.jobs.LoadPort.Row;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 class ArchiveWorkerTest {
     private static final int ITEMS = 10 * Loader.BATCH_ITEMS_MAX + 5;
     private static final int ITEM_BYTES = 10;
-    private static final TableMoment MOMENT = new TableMoment(1, new TableId(99), 5);
+    private static final RestorePoint MOMENT = new RestorePoint(1, new TableId(99), 5);
     private static final Outcome LOADED = new LoadPort.Loaded();
 
     private record Sent(TableId table, List<Row> rows, Consumer<Outcome> then) {}
@@ -57,7 +57,7 @@ class ArchiveWorkerTest {
                     (_, _, _) -> {
                         throw new AssertionError("only restores");
                     },
-                    new JobRun.Surroundings(
+                    new JobRun.Context(
                             (table, rows, then) -> inFlight.add(new Sent(table, rows, then)),
                             () -> this.nowNanos,
                             () -> {}),
@@ -90,14 +90,14 @@ class ArchiveWorkerTest {
         }
     }
 
-    private ItemSource.Cursor open(TableMoment moment, KeyRange range) {
+    private ItemSource.Cursor open(RestorePoint moment, KeyRange range) {
         opens++;
         Iterator<Map.Entry<PlacementKey, Item>> rest =
                 items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
         return () -> {
             if (Thread.currentThread().isVirtual() && hangs) {
                 return new DirectoryCalls()
-                        .make(
+                        .execute(
                                 "layer",
                                 () -> {
                                     silentCalls.release();
@@ -106,7 +106,7 @@ class ArchiveWorkerTest {
                                 });
             }
             if (Thread.currentThread().isVirtual()) {
-                return StoreCalls.make(() -> {
+                return StoreCalls.execute(() -> {
                     silentCalls.release();
                     while (!Thread.interrupted()) {
                         LockSupport.park();
@@ -392,7 +392,7 @@ class ArchiveWorkerTest {
         worker.step();
         executor = _ -> {};
         settle();
-        nowNanos += AssignedJob.SILENT_NANOS;
+        nowNanos += AssignedJob.UNRESPONSIVE_NANOS;
         executor = Runnable::run;
         worker.assign(List.of(order(1, "a", true), order(2, "a", true), order(3, "b", true)));
         settle();
@@ -524,7 +524,7 @@ class ArchiveWorkerTest {
         List<State> states = new ArrayList<>();
         onRead =
                 () -> {
-                    nowNanos += AssignedJob.SILENT_NANOS;
+                    nowNanos += AssignedJob.UNRESPONSIVE_NANOS;
                     states.add(report().state());
                 };
         failingRead = 0;

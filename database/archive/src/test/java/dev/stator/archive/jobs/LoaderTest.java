@@ -56,7 +56,7 @@ class LoaderTest {
                 };
         loader =
                 new Loader(
-                        new JobRun.Surroundings(port, () -> nowNanos, () -> {}),
+                        new JobRun.Context(port, () -> nowNanos, () -> {}),
                         new TableId(1),
                         new CursorFeed(cursor, JobProgress.NONE));
     }

@@ -10,7 +10,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.io.IOException;
@@ -25,19 +25,19 @@ class LogObjectTest {
     private static final GroupId GROUP = new GroupId(5);
     private static final TableId TABLE = new TableId(6);
     private static final PlacementKey KEY = new PlacementKey(Bytes.wrap(new byte[] {7, 8}));
-    private static final Version PUT = new Version(KEY, 9, Bytes.wrap(new byte[] {10, 11}));
+    private static final ItemVersion PUT = new ItemVersion(KEY, 9, Bytes.wrap(new byte[] {10, 11}));
 
     private static final List<ArchiveRecord> RECORDS =
             List.of(
                     new ArchiveRecord.Entry(GROUP, TABLE, 1, List.of()),
                     new ArchiveRecord.Entry(
-                            GROUP, TABLE, 2, List.of(PUT, new Version(KEY, 12, null))),
+                            GROUP, TABLE, 2, List.of(PUT, new ItemVersion(KEY, 12, null))),
                     new ArchiveRecord.Split(
                             GROUP, TABLE, 3, new GroupId(13), new KeyRange(KEY, null)),
-                    new ArchiveRecord.Mark(
+                    new ArchiveRecord.Watermark(
                             GROUP, TABLE, 3, new KeyRange(PlacementKey.FIRST, KEY), 14, 1),
-                    new ArchiveRecord.BasePage(GROUP, TABLE, 300, 15, 0, List.of(PUT)),
-                    new ArchiveRecord.BaseEnd(GROUP, TABLE, 300, 15, 1, KeyRange.ALL, 16));
+                    new ArchiveRecord.FullCopyPage(GROUP, TABLE, 300, 15, 0, List.of(PUT)),
+                    new ArchiveRecord.FullCopyEnd(GROUP, TABLE, 300, 15, 1, KeyRange.ALL, 16));
 
     /** Version 1 of the format. Every later release must read it. */
     private static final String GOLDEN =
@@ -90,8 +90,8 @@ class LogObjectTest {
 
     @Test
     void anObjectOpensOnlyUnderItsName() {
-        assertDamaged(new LogObjectName("d", NAME.node(), NAME.run(), 4), written());
-        assertDamaged(new LogObjectName("c", NAME.node(), NAME.run(), 5), written());
+        assertDamaged(new LogObjectName("d", NAME.node(), NAME.incarnation(), 4), written());
+        assertDamaged(new LogObjectName("c", NAME.node(), NAME.incarnation(), 5), written());
     }
 
     @Test

@@ -3,15 +3,15 @@ package dev.stator.archive.manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.archive.sortedrun.Damage;
-import dev.stator.archive.sortedrun.Layer;
+import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.admin.TenureEnd;
+import dev.stator.protocol.admin.TermEnd;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -44,11 +44,11 @@ class ManifestCodecTest {
     private static final KeyRange RANGE =
             new KeyRange(PlacementKey.atHash(1), PlacementKey.atHash(2));
     private static final NodeId NODE = new NodeId(3, 4);
-    private static final Layer.Id LAYER = new Layer.Id(5, 6);
+    private static final SortedRun.Id LAYER = new SortedRun.Id(5, 6);
     private static final TableId TABLE = new TableId(7);
     private static final GroupId GROUP = new GroupId(8);
-    private static final List<Folded> FOLDED =
-            List.of(new Folded(NODE, List.of(new Uploaded(9, 10))));
+    private static final List<CompactedUploads> FOLDED =
+            List.of(new CompactedUploads(NODE, List.of(new Uploaded(9, 10))));
 
     @Test
     void version2HasItsBytes() {
@@ -71,13 +71,13 @@ class ManifestCodecTest {
         return Bytes.wrap(new byte[] {(byte) only});
     }
 
-    private static Layer layer() {
+    private static SortedRun layer() {
         Damage damage = new Damage(true, "cause", List.of(new Damage.Keys(key(18), key(19))));
-        return new Layer(
+        return new SortedRun(
                 LAYER,
                 key(20),
                 List.of(
-                        new Layer.Part(
+                        new SortedRun.RunFile(
                                 21,
                                 key(22),
                                 23,
@@ -89,17 +89,17 @@ class ManifestCodecTest {
     }
 
     private static TableHistory table() {
-        Chain chain =
-                new Chain(
+        ArchivedLog chain =
+                new ArchivedLog(
                         GROUP,
                         new Span(RANGE, 28, 29, 30),
                         31,
                         32,
                         33,
-                        List.of(new Chain.Stretch(34, 35)),
-                        List.of(new Chain.Mark(36, 37)),
-                        List.of(new Chain.Split(38, new GroupId(39), RANGE)),
-                        List.of(new Chain.PartialBase(NODE, 40, 41, 42)));
+                        List.of(new ArchivedLog.LsnRange(34, 35)),
+                        List.of(new ArchivedLog.Watermark(36, 37)),
+                        List.of(new ArchivedLog.Split(38, new GroupId(39), RANGE)),
+                        List.of(new ArchivedLog.PartialFullCopy(NODE, 40, 41, 42)));
         Clocks.Group clock =
                 new Clocks.Group(
                         GROUP,
@@ -115,7 +115,7 @@ class ManifestCodecTest {
                 List.of(new FrozenPin(new Span(RANGE, 60, 61, 62), 63)),
                 List.of(new Span(KeyRange.ALL, 64, 65, 66)),
                 List.of(chain),
-                List.of(new Doubt(LAYER, 67, RANGE, new TreeSet<>(List.of(68L)), 69, true)),
+                List.of(new DamageGap(LAYER, 67, RANGE, new TreeSet<>(List.of(68L)), 69, true)),
                 new Clocks(
                         List.of(clock),
                         List.of(new Clocks.Correction(RANGE, 70, 71, 72, List.of(73L))),
@@ -129,9 +129,9 @@ class ManifestCodecTest {
                 List.of(new Sharing.Need(77, TABLE, true, 78)),
                 List.of(new Sharing.Hold(new Sharing.Need(79, TABLE, false, 80), 81)),
                 List.of(
-                        new Sharing.Seen(82, 83, 84, Sharing.Order.EARLIER),
-                        new Sharing.Seen(85, 86, 87, Sharing.Order.UNKNOWN),
-                        new Sharing.Seen(88, 89, 90, Sharing.Order.CONCURRENT)),
-                List.of(new TenureEnd(91, FOLDED)));
+                        new Sharing.OtherEpoch(82, 83, 84, Sharing.Order.EARLIER),
+                        new Sharing.OtherEpoch(85, 86, 87, Sharing.Order.UNKNOWN),
+                        new Sharing.OtherEpoch(88, 89, 90, Sharing.Order.CONCURRENT)),
+                List.of(new TermEnd(91, FOLDED)));
     }
 }

@@ -12,15 +12,15 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.format.Dating;
 import dev.stator.protocol.format.EncodedCommand;
 import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
@@ -40,7 +40,7 @@ class EntryRecordsTest {
     private static final List<Change> PUT = List.of(new Change.Put(KEY, ITEM));
     private static final TransactionId TRANSACTION = new TransactionId(1, 2);
 
-    private static List<Version> versionsOf(Command command) {
+    private static List<ItemVersion> versionsOf(Command command) {
         var entry =
                 new LogEntry(4, Ballot.NONE, LogEntry.Kind.COMMAND, CommandCodec.encode(command));
         return ((ArchiveRecord.Entry) EntryRecords.of(GROUP, TABLE, entry)).versions();
@@ -64,10 +64,10 @@ class EntryRecordsTest {
         for (Command command :
                 List.of(new Command.Changes(PUT), recorded, ofCollection, tracked, finished)) {
             assertThat(versionsOf(command))
-                    .containsExactly(new Version(KEY, 70, Bytes.wrap(ITEM.bytes())));
+                    .containsExactly(new ItemVersion(KEY, 70, Bytes.wrap(ITEM.bytes())));
         }
         assertThat(versionsOf(new Command.Changes(List.of(new Change.Delete(KEY, 71)))))
-                .containsExactly(new Version(KEY, 71, null));
+                .containsExactly(new ItemVersion(KEY, 71, null));
     }
 
     @Test
@@ -76,14 +76,15 @@ class EntryRecordsTest {
                 ITEM.with(new dev.stator.protocol.items.Version(1, "there", false), "here");
 
         assertThat(versionsOf(new Command.Changes(List.of(new Change.Put(KEY, theirs)))))
-                .containsExactly(new Version(KEY, 70, Bytes.wrap(theirs.bytes())));
+                .containsExactly(new ItemVersion(KEY, 70, Bytes.wrap(theirs.bytes())));
         assertThat(versionsOf(new Command.TombstonePurged(KEY, 71))).isEmpty();
     }
 
     @Test
     void aDatingGivesTheTimeAndHasItsBytes() {
-        Dating dating = new Dating(9, new Dating.Doubt(3, 8, true));
-        byte[] command = CommandCodec.dated(CommandCodec.encode(new Command.Changes(PUT)), dating);
+        TimeRecord dating = new TimeRecord(9, new TimeRecord.UncertainInterval(3, 8, true));
+        byte[] command =
+                CommandCodec.withTimeRecord(CommandCodec.encode(new Command.Changes(PUT)), dating);
         ArchiveRecord record =
                 EntryRecords.of(
                         GROUP, TABLE, new LogEntry(4, Ballot.NONE, LogEntry.Kind.COMMAND, command));
@@ -96,7 +97,7 @@ class EntryRecordsTest {
                                 GROUP,
                                 TABLE,
                                 4,
-                                List.of(new Version(KEY, 9, Bytes.wrap(ITEM.bytes()))),
+                                List.of(new ItemVersion(KEY, 9, Bytes.wrap(ITEM.bytes()))),
                                 dating));
         assertThat(command).endsWith(9, 3, 8, 1);
         assertThat(bytes.toByteArray()).startsWith(17).containsSequence(4, 9, 3, 8, 1);
@@ -104,7 +105,7 @@ class EntryRecordsTest {
 
     @Test
     void whatChangesNoItemOfATableIsAPlaceholder() {
-        var mark = new TransactionMark(TRANSACTION, "id", 70);
+        var mark = new TransactionIntent(TRANSACTION, "id", 70);
         assertThat(versionsOf(new Command.Prepared(KEY, mark, Optional.of(PUT.getFirst()))))
                 .isEmpty();
         assertThat(

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.archive.log.Digests;
 import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.archive.ArchiveOrders;
-import dev.stator.protocol.archive.ArchiveOrders.Folded;
-import dev.stator.protocol.archive.ArchiveOrders.Reached;
+import dev.stator.protocol.archive.ArchiveOrders.CompactedLogs;
+import dev.stator.protocol.archive.ArchiveOrders.CompactedLsn;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Digest;
-import dev.stator.protocol.format.ArchiveRecord.Mark;
+import dev.stator.protocol.format.ArchiveRecord.EntriesDigest;
+import dev.stator.protocol.format.ArchiveRecord.Watermark;
 import dev.stator.replication.GroupId;
 import java.io.IOException;
 import java.util.HashSet;
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** What a follower does with its copies of ten entries. */
 class HeldCopiesTest extends SpoolFixture {
-    private static final Mark OF_ANOTHER_GROUP =
-            new Mark(new GroupId(9), TABLE, 1, KeyRange.ALL, 1, 0);
+    private static final Watermark OF_ANOTHER_GROUP =
+            new Watermark(new GroupId(9), TABLE, 1, KeyRange.ALL, 1, 0);
 
     @BeforeEach
     void follow() {
@@ -35,8 +35,8 @@ class HeldCopiesTest extends SpoolFixture {
     }
 
     private void foldedUpTo(long lsn) {
-        Folded folded = new Folded(List.of(new Reached(GROUP, lsn)));
-        uploader.obey(
+        CompactedLogs folded = new CompactedLogs(List.of(new CompactedLsn(GROUP, lsn)));
+        uploader.apply(
                 new ArchiveOrders(
                         1,
                         true,
@@ -61,7 +61,7 @@ class HeldCopiesTest extends SpoolFixture {
         assertThat(uploadedLsns()).isEmpty();
         assertThat(uploaded().getLast())
                 .isInstanceOfSatisfying(
-                        Digest.class,
+                        EntriesDigest.class,
                         digest -> {
                             assertThat(digest.lsn()).isEqualTo(10);
                             assertThat(digest.entries()).isEqualTo(10);
@@ -82,7 +82,7 @@ class HeldCopiesTest extends SpoolFixture {
 
     @Test
     void theyAreUploadedAtOnceWhenTheManifestHasAHole() throws IOException {
-        foldedUpTo(Reached.HOLE);
+        foldedUpTo(CompactedLsn.HOLE);
 
         assertThat(uploadedLsns()).isEqualTo(lsns(1, 10));
         assertThat(files()).isEmpty();
@@ -95,7 +95,7 @@ class HeldCopiesTest extends SpoolFixture {
         passPeriod();
 
         assertThat(uploadedLsns()).isEqualTo(lsns(1, 15));
-        assertThat(uploaded().getLast()).isInstanceOf(Mark.class);
+        assertThat(uploaded().getLast()).isInstanceOf(Watermark.class);
         assertThat(files()).isEmpty();
     }
 
@@ -123,8 +123,8 @@ class HeldCopiesTest extends SpoolFixture {
 
     @Test
     void aNodeThatMayNotHoldThemUploadsThemBeforeItServesADemand() throws IOException {
-        uploader.obey(new ArchiveOrders(1, true, List.of(), List.of(), 7));
-        while (uploader.report().demandServed() != 7) {
+        uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(), 7));
+        while (uploader.report().servedRequest() != 7) {
             uploader.step(nowNanos);
         }
 

@@ -64,7 +64,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     long nowNanos = 100 * PERIOD_NANOS;
     long lastLsn;
     long run;
-    List<ArchiveOrders.Base> baseOrders = List.of();
+    List<ArchiveOrders.FullCopyOrder> baseOrders = List.of();
     Bases.Listener baseListener = (_, _) -> {};
     Spool spool;
     Uploader uploader;
@@ -117,7 +117,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
         List<ArchiveRecord> records = new ArrayList<>();
         for (ArchiveReport.Uploaded each : uploader.report().uploads()) {
             for (long sequence = 1; sequence <= each.sequence(); sequence++) {
-                var name = new LogObjectName("c", NODE, each.run(), sequence);
+                var name = new LogObjectName("c", NODE, each.incarnation(), sequence);
                 var reader =
                         new LogObjectReader(name, objects.read(name.toString()), BlockSeal.PLAIN);
                 for (ArchiveRecord next = reader.next(); next != null; next = reader.next()) {
@@ -148,13 +148,13 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     }
 
     @Override
-    public void mark(Marks.Order order, Runnable then) {
+    public void collectWatermarks(Marks.Order order, Runnable then) {
         markedTables.add(order.tables());
         if (!leads) {
             then.run();
         } else if (marks) {
             spool.give(
-                    new ArchiveRecord.Mark(
+                    new ArchiveRecord.Watermark(
                             GROUP,
                             TABLE,
                             lastLsn,
@@ -166,7 +166,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     }
 
     @Override
-    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+    public void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
         baseOrders = orders;
         baseListener = listener;
     }

@@ -7,10 +7,10 @@ import dev.stator.archive.log.LogObjectReader;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.archive.ArchiveOrders;
-import dev.stator.protocol.archive.ArchiveOrders.Reached;
+import dev.stator.protocol.archive.ArchiveOrders.CompactedLsn;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.Mark;
+import dev.stator.protocol.format.ArchiveRecord.Watermark;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -41,10 +41,10 @@ class SpoolPropertyTest extends SpoolFixture {
 
     private final List<Log> logs = List.of(new Log(1), new Log(2), new Log(3));
     private final Map<Long, Long> readSequences = new TreeMap<>();
-    private final Set<Mark> uploadedMarks = new HashSet<>();
+    private final Set<Watermark> uploadedMarks = new HashSet<>();
 
     /** The first marks that each demand has got in this run. */
-    private final Map<Long, List<Mark>> demandedMarks = new TreeMap<>();
+    private final Map<Long, List<Watermark>> demandedMarks = new TreeMap<>();
 
     private Random random = new Random(0);
     private long demand;
@@ -143,16 +143,19 @@ class SpoolPropertyTest extends SpoolFixture {
         log.foldedLsn = random.nextLong(log.foldedLsn, log.lsn + 1);
         log.owed.headSet(log.foldedLsn, true).clear();
         demand += random.nextInt(2);
-        List<Reached> told =
+        List<CompactedLsn> told =
                 logs.stream()
                         .map(each ->
-                                new Reached(
+                                new CompactedLsn(
                                         each.group,
-                                        random.nextInt(10) == 0 ? Reached.HOLE : each.foldedLsn))
+                                        random.nextInt(10) == 0
+                                                ? CompactedLsn.HOLE
+                                                : each.foldedLsn))
                         .toList();
-        Optional<ArchiveOrders.Folded> folded =
-                Optional.of(new ArchiveOrders.Folded(told)).filter(_ -> random.nextInt(8) > 0);
-        uploader.obey(
+        Optional<ArchiveOrders.CompactedLogs> folded =
+                Optional.of(new ArchiveOrders.CompactedLogs(told))
+                        .filter(_ -> random.nextInt(8) > 0);
+        uploader.apply(
                 new ArchiveOrders(
                         1,
                         true,
@@ -173,12 +176,12 @@ class SpoolPropertyTest extends SpoolFixture {
     }
 
     @Override
-    public void mark(Marks.Order order, Runnable then) {
-        List<Mark> given =
+    public void collectWatermarks(Marks.Order order, Runnable then) {
+        List<Watermark> given =
                 logs.stream()
                         .filter(log -> log.leads)
                         .map(log ->
-                                new Mark(
+                                new Watermark(
                                         log.group,
                                         TABLE,
                                         log.lsn,
@@ -194,15 +197,15 @@ class SpoolPropertyTest extends SpoolFixture {
     private void checkUploads() throws IOException {
         ArchiveReport report = uploader.report();
         for (ArchiveReport.Uploaded each : report.uploads()) {
-            for (long next = readSequences.getOrDefault(each.run(), 0L) + 1;
+            for (long next = readSequences.getOrDefault(each.incarnation(), 0L) + 1;
                     next <= each.sequence();
                     next++) {
-                read(new LogObjectName("c", NODE, each.run(), next));
+                read(new LogObjectName("c", NODE, each.incarnation(), next));
             }
-            readSequences.put(each.run(), each.sequence());
+            readSequences.put(each.incarnation(), each.sequence());
         }
-        if (report.demandServed() > 0) {
-            assertThat(demandedMarks.get(report.demandServed()))
+        if (report.servedRequest() > 0) {
+            assertThat(demandedMarks.get(report.servedRequest()))
                     .as("the marks of a served demand")
                     .allMatch(uploadedMarks::contains);
         }
@@ -213,7 +216,7 @@ class SpoolPropertyTest extends SpoolFixture {
                 new LogObjectReader(name, objects.read(name.toString()), BlockSeal.PLAIN);
         for (ArchiveRecord record = reader.next(); record != null; record = reader.next()) {
             Log log = logs.get((int) record.group().value() - 1);
-            if (record instanceof Mark mark) {
+            if (record instanceof Watermark mark) {
                 assertThat(log.owed.headSet(mark.lsn(), true))
                         .as("the entries that %s has overtaken", mark)
                         .isEmpty();

@@ -55,12 +55,12 @@ class SpoolTest extends SpoolFixture {
     void theOrderedTablesOutlastARestart() throws IOException {
         options = new SpoolOptions(false, FILE_BYTES, 1 << 20, 1 << 20);
         start();
-        uploader.obey(ArchiveOrders.NONE);
+        uploader.apply(ArchiveOrders.NONE);
         passPeriod();
         assertThat(spool.spools(TABLE.value())).isFalse();
         assertThat(disk.list("")).as("an unused spool").isEmpty();
 
-        uploader.obey(new ArchiveOrders(1, false, List.of(TABLE), List.of(), 0));
+        uploader.apply(new ArchiveOrders(1, false, List.of(TABLE), List.of(), 0));
         spool.flush();
         disk.crashLosingUnsynced();
         start();

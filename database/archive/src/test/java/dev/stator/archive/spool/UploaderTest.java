@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class UploaderTest extends SpoolFixture {
-    private void order(long demand, ArchiveOrders.Base... bases) {
-        uploader.obey(new ArchiveOrders(1, true, List.of(), List.of(bases), demand));
+    private void order(long demand, ArchiveOrders.FullCopyOrder... bases) {
+        uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(bases), demand));
     }
 
     private ArchiveReport report() {
@@ -34,7 +34,9 @@ class UploaderTest extends SpoolFixture {
         long settledMicros = wallClockMillis() * 1000 - LAG_MICROS;
         assertThat(uploaded())
                 .hasSize(4)
-                .endsWith(new ArchiveRecord.Mark(GROUP, TABLE, 3, KeyRange.ALL, settledMicros, 0));
+                .endsWith(
+                        new ArchiveRecord.Watermark(
+                                GROUP, TABLE, 3, KeyRange.ALL, settledMicros, 0));
         assertThat(report().spool()).isEqualTo(ArchiveReport.Spool.EMPTY);
     }
 
@@ -44,9 +46,9 @@ class UploaderTest extends SpoolFixture {
         var detail = Optional.of(new ArchiveOrders.Detail(Optional.empty(), List.of(TABLE)));
         for (int demand = 1; demand <= 3; demand++) {
             nowNanos += PERIOD_NANOS / 3;
-            uploader.obey(new ArchiveOrders(1, true, List.of(), List.of(), demand, detail));
+            uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(), demand, detail));
             work();
-            assertThat(report().demandServed()).isEqualTo(demand);
+            assertThat(report().servedRequest()).isEqualTo(demand);
         }
         assertThat(markedTables).containsExactly(List.of(TABLE), List.of(TABLE), List.of());
     }
@@ -68,11 +70,11 @@ class UploaderTest extends SpoolFixture {
         give(1);
         order(8);
         work();
-        assertThat(report().demandServed()).isZero();
+        assertThat(report().servedRequest()).isZero();
 
         store = Store.ANSWERS;
         work();
-        assertThat(report().demandServed()).isEqualTo(8);
+        assertThat(report().servedRequest()).isEqualTo(8);
         assertThat(uploadedLsns()).isEqualTo(lsns(1, 2));
         List<Uploaded> uploads = report().uploads();
         order(8);
@@ -87,7 +89,7 @@ class UploaderTest extends SpoolFixture {
         passPeriod();
         assertThat(uploadedLsns()).isEmpty();
 
-        nowNanos += Uploader.MARKS_NANOS_MAX;
+        nowNanos += Uploader.WATERMARKS_NANOS_MAX;
         work();
         assertThat(uploadedLsns()).containsExactly(1L);
     }
@@ -155,35 +157,35 @@ class UploaderTest extends SpoolFixture {
 
     @Test
     void aReportHasTheLatestRuns() throws IOException {
-        for (int i = 0; i <= ArchiveReport.RUNS_MAX; i++) {
+        for (int i = 0; i <= ArchiveReport.INCARNATIONS_MAX; i++) {
             passPeriod();
             disk.crashLosingUnsynced();
             start();
         }
-        assertThat(report().uploads()).hasSize(ArchiveReport.RUNS_MAX);
-        assertThat(report().uploads().getLast().run()).isEqualTo(run - 1);
+        assertThat(report().uploads()).hasSize(ArchiveReport.INCARNATIONS_MAX);
+        assertThat(report().uploads().getLast().incarnation()).isEqualTo(run - 1);
     }
 
     @Test
     void aBaseIsUnderWayUntilItsEndIsUploadedOrItIsGivenUp() throws IOException {
-        var taken = new ArchiveOrders.Base(GROUP, 1);
-        var refused = new ArchiveOrders.Base(new GroupId(9), 2);
+        var taken = new ArchiveOrders.FullCopyOrder(GROUP, 1);
+        var refused = new ArchiveOrders.FullCopyOrder(new GroupId(9), 2);
         order(0, taken, refused);
         assertThat(baseOrders).containsExactly(taken, refused);
-        assertThat(report().basesUnderWay()).containsExactly(GROUP, refused.group());
+        assertThat(report().fullCopiesUnderWay()).containsExactly(GROUP, refused.group());
 
         store = Store.IS_AWAY;
-        var end = new ArchiveRecord.BaseEnd(GROUP, TABLE, 4, 1, 0, KeyRange.ALL, 0);
+        var end = new ArchiveRecord.FullCopyEnd(GROUP, TABLE, 4, 1, 0, KeyRange.ALL, 0);
         spool.give(end);
         baseListener.ended(taken, true);
         baseListener.ended(refused, false);
         work();
-        assertThat(report().basesUnderWay()).containsExactly(GROUP);
+        assertThat(report().fullCopiesUnderWay()).containsExactly(GROUP);
 
         store = Store.ANSWERS;
         work();
         order(0, taken, refused);
-        assertThat(report().basesUnderWay()).isEmpty();
+        assertThat(report().fullCopiesUnderWay()).isEmpty();
         assertThat(uploaded()).containsExactly(end);
     }
 }

@@ -32,16 +32,16 @@ import java.util.UUID;
 public final class FormationProtocol {
     /** Where the effects go; none may call back. */
     public interface Port {
-        void send(String name, Hello hello);
+        void send(String name, Handshake handshake);
 
         /** Makes the genesis durable, then calls {@link #onPersisted}. */
-        void persist(Genesis genesis);
+        void persist(InitialCluster initialCluster);
 
         /** This directory is not, and will not become, a member of the cluster. */
         void refused(String reason);
     }
 
-    private static final NodeId NOBODY = new NodeId(0, 0);
+    private static final NodeId UNKNOWN_NODE = new NodeId(0, 0);
 
     /**
      * A node that is refused gives its new identity up. So a genesis lists only nodes that were
@@ -58,13 +58,13 @@ public final class FormationProtocol {
     private final int shards;
     private final UUID freshClusterId;
     private final Port port;
-    private final Map<String, Heard> heard = new LinkedHashMap<>();
+    private final Map<String, PeerState> peers = new LinkedHashMap<>();
     private long ticks;
-    private Optional<Genesis> genesis;
+    private Optional<InitialCluster> initialCluster;
     private boolean writing;
 
     /** What is kept of a node's last hello. The lists in it would grow with the cluster. */
-    private record Heard(
+    private record PeerState(
             NodeId node,
             NodeId receiver,
             boolean isFormed,
@@ -80,7 +80,7 @@ public final class FormationProtocol {
      * @param roles of this node
      * @param shards the most that it wants each node to have
      */
-    public record Place(
+    public record Config(
             String name,
             NodeId node,
             Map<String, String> zones,
@@ -91,151 +91,158 @@ public final class FormationProtocol {
     /**
      * Begins.
      *
-     * @param genesis what the directory holds
+     * @param initialCluster what the directory holds
      * @param freshClusterId used if this node makes the genesis
      */
     public FormationProtocol(
-            Place place, Optional<Genesis> genesis, UUID freshClusterId, Port port) {
-        this.name = place.name();
-        this.node = place.node();
-        this.zones = new LinkedHashMap<>(place.zones());
+            Config config,
+            Optional<InitialCluster> initialCluster,
+            UUID freshClusterId,
+            Port port) {
+        this.name = config.name();
+        this.node = config.node();
+        this.zones = new LinkedHashMap<>(config.zones());
         this.names = List.copyOf(zones.keySet());
-        this.nodeList = place.nodeList();
-        this.roles = place.roles();
-        this.shards = place.shards();
-        this.genesis = genesis;
+        this.nodeList = config.nodeList();
+        this.roles = config.roles();
+        this.shards = config.shards();
+        this.initialCluster = initialCluster;
         this.freshClusterId = freshClusterId;
         this.port = port;
     }
 
     /** The cluster this node belongs to, once that is durable. */
-    public Optional<Genesis> formed() {
-        return genesis;
+    public Optional<InitialCluster> formed() {
+        return initialCluster;
     }
 
     /** To be called now and then while the cluster is not formed everywhere: hellos may be lost. */
     public void onTick() {
         ticks++;
         for (String other : names) {
-            Heard last = heard.get(other);
-            boolean settled = genesis.isPresent() && last != null && last.isFormed();
-            if (!other.equals(name) && !settled) {
-                port.send(other, hello(other, true));
+            PeerState last = peers.get(other);
+            boolean areBothFormed = initialCluster.isPresent() && last != null && last.isFormed();
+            if (!other.equals(name) && !areBothFormed) {
+                port.send(other, handshake(other, true));
             }
         }
     }
 
-    private Hello hello(String to, boolean answered) {
-        Heard last = heard.get(to);
-        NodeId receiver = last == null ? NOBODY : last.node();
-        return new Hello(name, node, receiver, nodeList, genesis, answered, roles, shards());
+    private Handshake handshake(String to, boolean wantsAnswer) {
+        PeerState last = peers.get(to);
+        NodeId receiver = last == null ? UNKNOWN_NODE : last.node();
+        return new Handshake(
+                name, node, receiver, nodeList, initialCluster, wantsAnswer, roles, shards());
     }
 
     private int shards() {
-        return genesis.map(Genesis::shards)
+        return initialCluster
+                .map(InitialCluster::shards)
                 .orElseGet(() ->
-                        heard.values().stream().mapToInt(Heard::shards).reduce(shards, Math::min));
+                        peers.values().stream()
+                                .mapToInt(PeerState::shards)
+                                .reduce(shards, Math::min));
     }
 
-    public void onHello(Hello hello) {
-        if (!names.contains(hello.name()) || hello.name().equals(name)) {
+    public void onHandshake(Handshake handshake) {
+        if (!names.contains(handshake.name()) || handshake.name().equals(name)) {
             return;
         }
-        if (!hello.nodeList().equals(nodeList)) {
-            if (genesis.isEmpty()) {
+        if (!handshake.nodeList().equals(nodeList)) {
+            if (initialCluster.isEmpty()) {
                 port.refused(
                         "the configurations of '%s' and '%s' differ: one lists %s, the other %s"
-                                .formatted(name, hello.name(), nodeList, hello.nodeList()));
+                                .formatted(name, handshake.name(), nodeList, handshake.nodeList()));
             }
             return;
         }
-        heard.put(
-                hello.name(),
-                new Heard(
-                        hello.node(),
-                        hello.receiver(),
-                        hello.genesis().isPresent(),
-                        hello.roles(),
-                        hello.shards(),
+        peers.put(
+                handshake.name(),
+                new PeerState(
+                        handshake.node(),
+                        handshake.receiver(),
+                        handshake.initialCluster().isPresent(),
+                        handshake.roles(),
+                        handshake.shards(),
                         ticks));
-        if (hello.answered()) {
-            port.send(hello.name(), hello(hello.name(), false));
+        if (handshake.wantsAnswer()) {
+            port.send(handshake.name(), handshake(handshake.name(), false));
         }
-        if (genesis.isEmpty() && !writing) {
-            consider(hello);
+        if (initialCluster.isEmpty() && !writing) {
+            consider(handshake);
         }
     }
 
-    private void consider(Hello hello) {
-        if (hello.genesis().isPresent()) {
-            Genesis theirs = hello.genesis().get();
+    private void consider(Handshake handshake) {
+        if (handshake.initialCluster().isPresent()) {
+            InitialCluster theirs = handshake.initialCluster().get();
             if (theirs.lists(name, node)) {
                 write(theirs);
             } else {
                 port.refused(
                         "node '%s' already belongs to cluster %s, in which '%s' was another data directory (node %s);"
                                         .formatted(
-                                                hello.name(),
+                                                handshake.name(),
                                                 theirs.clusterId(),
                                                 name,
-                                                theirs.founder(name)
+                                                theirs.initialNode(name)
                                                         .map(f -> f.node().toString())
                                                         .orElse("none"))
                                 + " this directory is not a member: give the node its own directory, or add --disk-replaced if that is lost");
             }
-        } else if (heard.size() == names.size() - 1) {
-            Optional<String> lack = FirstMembers.lack(zones, rolesOfAll());
-            if (lack.isPresent()) {
-                port.refused(lack.get());
+        } else if (peers.size() == names.size() - 1) {
+            Optional<String> refusal = InitialNodes.refusal(zones, rolesOfAll());
+            if (refusal.isPresent()) {
+                port.refused(refusal.get());
             } else if (names.getFirst().equals(name) && areAllFresh()) {
-                makeGenesis();
+                createInitialCluster();
             }
         }
     }
 
     private boolean areAllFresh() {
-        return heard.values().stream().allMatch(last -> ticks - last.tick() <= FRESH_TICKS);
+        return peers.values().stream().allMatch(last -> ticks - last.tick() <= FRESH_TICKS);
     }
 
     private Map<String, NodeRoles> rolesOfAll() {
         Map<String, NodeRoles> all = new LinkedHashMap<>();
         all.put(name, roles);
-        heard.forEach((other, hello) -> all.put(other, hello.roles()));
+        peers.forEach((other, peer) -> all.put(other, peer.roles()));
         return all;
     }
 
-    private void makeGenesis() {
-        List<Genesis.Founder> members = new ArrayList<>();
+    private void createInitialCluster() {
+        List<InitialCluster.InitialNode> members = new ArrayList<>();
         for (String member : names) {
-            Heard hello = heard.get(member);
+            PeerState peer = peers.get(member);
             // A hello that names another identity was meant for a directory that is no more: it
             // says nothing of now.
-            boolean late = hello != null && !hello.receiver().equals(node);
-            if (late || (hello != null && hello.isFormed())) {
+            boolean late = peer != null && !peer.receiver().equals(node);
+            if (late || (peer != null && peer.isFormed())) {
                 return;
             }
             members.add(
-                    new Genesis.Founder(
+                    new InitialCluster.InitialNode(
                             member,
                             zones.getOrDefault(member, ""),
-                            hello == null ? node : hello.node(),
-                            hello == null ? roles : hello.roles()));
+                            peer == null ? node : peer.node(),
+                            peer == null ? roles : peer.roles()));
         }
-        write(new Genesis(freshClusterId, FirstMembers.ordered(members), shards()));
+        write(new InitialCluster(freshClusterId, InitialNodes.ordered(members), shards()));
     }
 
-    private void write(Genesis chosen) {
+    private void write(InitialCluster chosen) {
         writing = true;
         port.persist(chosen);
     }
 
     /** The genesis is on disk. */
-    public void onPersisted(Genesis written) {
+    public void onPersisted(InitialCluster written) {
         writing = false;
-        genesis = Optional.of(written);
+        initialCluster = Optional.of(written);
         for (String other : names) {
             if (!other.equals(name)) {
-                port.send(other, hello(other, false));
+                port.send(other, handshake(other, false));
             }
         }
     }

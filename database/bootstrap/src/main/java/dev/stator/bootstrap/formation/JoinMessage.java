@@ -10,17 +10,17 @@ import java.util.Optional;
 
 /**
  * What a node that wants to join a cluster says to a member, and is answered. Sent like a {@link
- * Hello}; an older node takes it for one of an unknown version.
+ * Handshake}; an older node takes it for one of an unknown version.
  */
 public sealed interface JoinMessage {
     /** Of the first byte, where a hello has its version. */
-    int ASK = 66;
+    int REQUEST = 66;
 
-    int WELCOME = 67;
+    int ACCEPTED = 67;
     int REFUSED = 68;
 
     /** This node wants to join; it is answered at its address. */
-    record Ask(ClusterNode node) implements JoinMessage {
+    record Request(ClusterNode node) implements JoinMessage {
         @Override
         public String name() {
             return node.name();
@@ -32,7 +32,8 @@ public sealed interface JoinMessage {
      *
      * @param nodes all of them
      */
-    record Welcome(String name, Genesis genesis, NodeList nodes) implements JoinMessage {}
+    record JoinAccepted(String name, InitialCluster initialCluster, NodeList nodes)
+            implements JoinMessage {}
 
     /** The node that asked cannot join. */
     record Refused(String name, String reason) implements JoinMessage {}
@@ -43,15 +44,15 @@ public sealed interface JoinMessage {
     default byte[] encode() {
         BinaryWriter out = new BinaryWriter();
         switch (this) {
-            case Ask(ClusterNode node) -> {
-                out.writeByte(ASK);
+            case Request(ClusterNode node) -> {
+                out.writeByte(REQUEST);
                 out.writeString(node.name());
                 out.writeBytes(new NodeList(0, List.of(node)).encode());
             }
-            case Welcome(String name, Genesis genesis, NodeList nodes) -> {
-                out.writeByte(WELCOME);
+            case JoinAccepted(String name, InitialCluster initialCluster, NodeList nodes) -> {
+                out.writeByte(ACCEPTED);
                 out.writeString(name);
-                genesis.write(out);
+                initialCluster.write(out);
                 out.writeBytes(nodes.encode());
             }
             case Refused(String name, String reason) -> {
@@ -63,10 +64,10 @@ public sealed interface JoinMessage {
         return out.toByteArray();
     }
 
-    /** Empty where it is something else, such as a {@link Hello}. */
+    /** Empty where it is something else, such as a {@link Handshake}. */
     static Optional<JoinMessage> decode(byte[] bytes) {
         int kind = bytes.length == 0 ? 0 : bytes[0];
-        if (kind < ASK || kind > REFUSED) {
+        if (kind < REQUEST || kind > REFUSED) {
             return Optional.empty();
         }
         BinaryReader in = new BinaryReader(bytes);
@@ -74,11 +75,12 @@ public sealed interface JoinMessage {
         String name = in.readString();
         JoinMessage read =
                 switch (kind) {
-                    case ASK -> new Ask(oneOf(NodeList.decode(in.readBytes().toArray()), name));
-                    case WELCOME ->
-                            new Welcome(
+                    case REQUEST ->
+                            new Request(oneOf(NodeList.decode(in.readBytes().toArray()), name));
+                    case ACCEPTED ->
+                            new JoinAccepted(
                                     name,
-                                    Genesis.read(in),
+                                    InitialCluster.read(in),
                                     NodeList.decode(in.readBytes().toArray()));
                     default -> new Refused(name, in.readString());
                 };

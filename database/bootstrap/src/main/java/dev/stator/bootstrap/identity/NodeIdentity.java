@@ -58,7 +58,7 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
      * @throws DamagedFileException where the identity cannot be read
      * @throws OtherFormatException where another version wrote it
      */
-    public static NodeIdentity openOrMint(Disk dataDirectory, UUID fresh) throws IOException {
+    public static NodeIdentity openOrCreate(Disk dataDirectory, UUID fresh) throws IOException {
         Optional<NodeIdentity> known = read(dataDirectory);
         if (known.isPresent()) {
             return known.get();
@@ -68,9 +68,9 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
         if (!found.isEmpty()) {
             throw new MissingIdentityException(dataDirectory.toString(), found);
         }
-        NodeIdentity minted = new NodeIdentity(fresh, false);
-        new DurableFile(dataDirectory, FILE_NAME).replace(minted.encode());
-        return minted;
+        NodeIdentity created = new NodeIdentity(fresh, false);
+        new DurableFile(dataDirectory, FILE_NAME).replace(created.encode());
+        return created;
     }
 
     /** Reads the identity, if the directory has one, and writes nothing. */

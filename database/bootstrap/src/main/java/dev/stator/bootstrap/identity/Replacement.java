@@ -26,12 +26,12 @@ public final class Replacement {
     /** Earlier programs would let such replicas vote, and refuse a directory of this level. */
     private static final int LEVEL = 2;
 
-    private static final Set<String> OF_ITS_OWN =
+    private static final Set<String> REPLACEABLE_FILES =
             Set.of(
                     FILE_NAME,
                     DurableFile.unfinishedName(FILE_NAME),
-                    RunHistory.FILE_NAME,
-                    DurableFile.unfinishedName(RunHistory.FILE_NAME),
+                    IncarnationHistory.FILE_NAME,
+                    DurableFile.unfinishedName(IncarnationHistory.FILE_NAME),
                     DurableFile.unfinishedName(NodeIdentity.FILE_NAME),
                     FileDisk.LOCK_FILE,
                     "lost+found");
@@ -43,16 +43,17 @@ public final class Replacement {
      * has begun, and what a new file system has.
      */
     public static boolean mayReplace(String file) {
-        return OF_ITS_OWN.contains(file);
+        return REPLACEABLE_FILES.contains(file);
     }
 
     /**
      * Prepares a directory. What a crash leaves of that has no identity, and is prepared again.
      *
-     * @param lastRun of the node, as far as others have heard of it
+     * @param lastIncarnation of the node, as far as others have heard of it
      * @param lastGroup of which the node may have had a replica
      */
-    public static void prepare(Disk directory, UUID node, RunHistory lastRun, long lastGroup)
+    public static void prepare(
+            Disk directory, UUID node, IncarnationHistory lastIncarnation, long lastGroup)
             throws IOException {
         byte[] content =
                 ByteBuffer.allocate(CONTENT_BYTES)
@@ -60,7 +61,7 @@ public final class Replacement {
                         .putLong(lastGroup)
                         .array();
         new DurableFile(directory, FILE_NAME).replace(content);
-        lastRun.store(directory);
+        lastIncarnation.store(directory);
         NodeIdentity identity = new NodeIdentity(node, false, LEVEL);
         new DurableFile(directory, NodeIdentity.FILE_NAME).replace(identity.encode());
     }

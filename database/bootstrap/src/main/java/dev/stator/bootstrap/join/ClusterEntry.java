@@ -1,10 +1,10 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.Genesis;
-import dev.stator.bootstrap.formation.JoinMessage.Welcome;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.formation.JoinMessage.JoinAccepted;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.join.EntryPort.Next;
-import dev.stator.bootstrap.join.EntryPort.Step;
+import dev.stator.bootstrap.join.EntryPort.Callback;
+import dev.stator.bootstrap.join.EntryPort.Continuation;
 import dev.stator.replication.NodeId;
 import dev.stator.storageengine.disk.Disk;
 import java.io.IOException;
@@ -34,12 +34,12 @@ public final class ClusterEntry {
     private boolean isUnlisted;
 
     /** The control plane's answer to a member whose disk was replaced. */
-    private Optional<Welcome> welcome = Optional.empty();
+    private Optional<JoinAccepted> acceptance = Optional.empty();
 
     private Optional<ClusterFormation> formation = Optional.empty();
 
     /** The cluster that the node has entered. */
-    public record Entered(Genesis genesis, KnownNodes nodes) {}
+    public record Entered(InitialCluster initialCluster, KnownNodes nodes) {}
 
     public ClusterEntry(EntryConfig config, IdentityFiles directory, EntryPort port) {
         this.config = config;
@@ -55,28 +55,29 @@ public final class ClusterEntry {
     }
 
     /** Continues once the node may begin a run. Nothing is written before it has passed. */
-    public void check(Step then) throws IOException {
+    public void check(Continuation then) throws IOException {
         if (config.flags().diskReplaced() && directory.isUnused()) {
             new DiskReplacement(config, directory, port, inbox, check)
                     .run(answer -> {
-                        welcome = answer;
+                        acceptance = answer;
                         then.run();
                     });
         } else {
-            check.run(standing -> {
-                isUnlisted = standing == Standing.UNLISTED;
-                checkPlace();
+            check.run(checkResult -> {
+                isUnlisted = checkResult == StartCheckResult.UNLISTED;
+                checkZoneAndRoles();
                 then.run();
             });
         }
     }
 
     /** Checks the zone and the roles of a member. A node that joins has no place yet. */
-    private void checkPlace() throws IOException {
+    private void checkZoneAndRoles() throws IOException {
         Optional<NodeId> self = directory.identity().map(NodeIdentity::nodeId);
-        Optional<Genesis> genesis = directory.genesis();
-        if (self.isPresent() && genesis.isPresent() && !joins(directory, self.get())) {
-            KnownNodes.open(directory.disk(), genesis.get()).checkPlaceOf(config, self.get());
+        Optional<InitialCluster> initialCluster = directory.initialCluster();
+        if (self.isPresent() && initialCluster.isPresent() && !joins(directory, self.get())) {
+            KnownNodes.open(directory.disk(), initialCluster.get())
+                    .checkConfigOf(config, self.get());
         }
     }
 
@@ -89,10 +90,10 @@ public final class ClusterEntry {
      *
      * @param disk the directory, as the run that has begun writes to it
      */
-    public void enter(Disk disk, Candidate self, Next<Entered> then) throws IOException {
+    public void enter(Disk disk, StartingNode self, Callback<Entered> then) throws IOException {
         IdentityFiles files = new IdentityFiles(disk);
-        if (welcome.isPresent()) {
-            ClusterJoin.enter(files, welcome.get());
+        if (acceptance.isPresent()) {
+            ClusterJoin.enter(files, acceptance.get());
         }
         if (joins(files, self.node())) {
             new ClusterJoin(config, files, port, inbox, check)
@@ -102,15 +103,16 @@ public final class ClusterEntry {
         }
     }
 
-    private void form(IdentityFiles files, Candidate self, Next<Entered> then) throws IOException {
+    private void form(IdentityFiles files, StartingNode self, Callback<Entered> then)
+            throws IOException {
         ClusterFormation forming = new ClusterFormation(config, files, port, inbox, self);
         formation = Optional.of(forming);
         forming.await(
                 check,
-                genesis -> {
-                    KnownNodes nodes = KnownNodes.open(files.disk(), genesis);
-                    nodes.checkPlaceOf(config, self.node());
-                    then.accept(new Entered(genesis, nodes));
+                initialCluster -> {
+                    KnownNodes nodes = KnownNodes.open(files.disk(), initialCluster);
+                    nodes.checkConfigOf(config, self.node());
+                    then.accept(new Entered(initialCluster, nodes));
                 });
     }
 
@@ -119,10 +121,10 @@ public final class ClusterEntry {
      *
      * @return the part to which the caller passes their inquiries
      */
-    public Newcomers receive(Entered entered, MemberPort member) {
-        Newcomers newcomers =
-                new Newcomers(config, entered.genesis(), entered.nodes(), port, member);
-        port.after(0, () -> formation.orElseThrow().answerBy(newcomers));
-        return newcomers;
+    public StartResponder serve(Entered entered, MemberPort member) {
+        StartResponder responder =
+                new StartResponder(config, entered.initialCluster(), entered.nodes(), port, member);
+        port.after(0, () -> formation.orElseThrow().serveWith(responder));
+        return responder;
     }
 }

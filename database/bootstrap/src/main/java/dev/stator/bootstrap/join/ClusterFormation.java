@@ -1,12 +1,12 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.DiskQuestion;
 import dev.stator.bootstrap.formation.FormationProtocol;
-import dev.stator.bootstrap.formation.Genesis;
-import dev.stator.bootstrap.formation.Hello;
+import dev.stator.bootstrap.formation.Handshake;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.formation.JoinMessage;
-import dev.stator.bootstrap.join.EntryPort.Next;
-import dev.stator.bootstrap.join.EntryPort.Step;
+import dev.stator.bootstrap.formation.ReplacementMessage;
+import dev.stator.bootstrap.join.EntryPort.Callback;
+import dev.stator.bootstrap.join.EntryPort.Continuation;
 import dev.stator.model.codec.MalformedEncodingException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the formation of a cluster for one node. Afterwards it answers the nodes that have not heard
- * that the cluster is formed, and passes the other messages to {@link Newcomers}.
+ * that the cluster is formed, and passes the other messages to {@link StartResponder}.
  */
 final class ClusterFormation {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormation.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final EntryConfig config;
     private final IdentityFiles files;
@@ -32,14 +32,14 @@ final class ClusterFormation {
     private final Inbox inbox;
     private final FormationProtocol protocol;
     private final Map<String, String> addresses = new LinkedHashMap<>();
-    private Optional<Newcomers> newcomers = Optional.empty();
-    private Optional<Genesis> toPersist = Optional.empty();
+    private Optional<StartResponder> responder = Optional.empty();
+    private Optional<InitialCluster> toPersist = Optional.empty();
     private Optional<String> refusal = Optional.empty();
     private long tickAtNanos;
-    private long toldAtNanos;
+    private long checkedAtNanos;
 
     ClusterFormation(
-            EntryConfig config, IdentityFiles files, EntryPort port, Inbox inbox, Candidate self)
+            EntryConfig config, IdentityFiles files, EntryPort port, Inbox inbox, StartingNode self)
             throws IOException {
         this.config = config;
         this.files = files;
@@ -54,30 +54,30 @@ final class ClusterFormation {
         }
         this.protocol =
                 new FormationProtocol(
-                        new FormationProtocol.Place(
+                        new FormationProtocol.Config(
                                 config.name(),
                                 self.node(),
                                 zones,
                                 list.toString(),
                                 config.self().roles(),
                                 self.shards()),
-                        files.genesis(),
+                        files.initialCluster(),
                         self.clusterId(),
                         new Effects());
     }
 
     private final class Effects implements FormationProtocol.Port {
         @Override
-        public void send(String name, Hello hello) {
+        public void send(String name, Handshake handshake) {
             String address = addresses.get(name);
             if (address != null) {
-                port.senderTo(name, address).accept(hello.encode());
+                port.senderTo(name, address).accept(handshake.encode());
             }
         }
 
         @Override
-        public void persist(Genesis genesis) {
-            toPersist = Optional.of(genesis);
+        public void persist(InitialCluster initialCluster) {
+            toPersist = Optional.of(initialCluster);
         }
 
         @Override
@@ -92,15 +92,16 @@ final class ClusterFormation {
      * @param check is repeated during the wait, because members that were down at first ignore a
      *     stranger's hellos
      */
-    void await(Standing.Check check, Next<Genesis> then) throws IOException {
+    void await(StartCheckResult.Check check, Callback<InitialCluster> then) throws IOException {
         inbox.clear();
-        toldAtNanos = port.nanos();
-        tickAtNanos = toldAtNanos;
+        checkedAtNanos = port.nanos();
+        tickAtNanos = checkedAtNanos;
         proceed(check, then);
     }
 
-    private void proceed(Standing.Check check, Next<Genesis> then) throws IOException {
-        Optional<Genesis> formed = protocol.formed();
+    private void proceed(StartCheckResult.Check check, Callback<InitialCluster> then)
+            throws IOException {
+        Optional<InitialCluster> formed = protocol.formed();
         if (formed.isPresent()) {
             then.accept(formed.get());
             return;
@@ -112,9 +113,9 @@ final class ClusterFormation {
         }
         inbox.poll(
                 tickAtNanos - port.nanos(),
-                hello -> {
-                    if (hello.isPresent()) {
-                        take(hello.get());
+                handshake -> {
+                    if (handshake.isPresent()) {
+                        handle(handshake.get());
                     }
                     if (refusal.isPresent()) {
                         throw StartRefusedException.notInCluster(refusal.get());
@@ -123,55 +124,55 @@ final class ClusterFormation {
                 });
     }
 
-    private void checkIfDue(Standing.Check check, Step then) throws IOException {
-        if (port.nanos() - toldAtNanos <= PATIENCE_NANOS) {
+    private void checkIfDue(StartCheckResult.Check check, Continuation then) throws IOException {
+        if (port.nanos() - checkedAtNanos <= RECHECK_NANOS) {
             then.run();
             return;
         }
         check.run(_ -> {
-            toldAtNanos = port.nanos();
+            checkedAtNanos = port.nanos();
             LOG.info("waiting for all of {} to form a cluster", addresses.keySet());
             then.run();
         });
     }
 
     /** Answers all messages from now on. */
-    void answerBy(Newcomers reception) throws IOException {
-        newcomers = Optional.of(reception);
+    void serveWith(StartResponder handler) throws IOException {
+        responder = Optional.of(handler);
         inbox.take(message -> {
-            take(message);
-            answerBy(reception);
+            handle(message);
+            serveWith(handler);
         });
     }
 
-    private void take(byte[] message) throws IOException {
+    private void handle(byte[] message) throws IOException {
         try {
             answer(message);
         } catch (MalformedEncodingException e) {
             LOG.warn("a hello that cannot be read: {}", e.getMessage());
         }
         if (toPersist.isPresent()) {
-            Genesis genesis = toPersist.get();
+            InitialCluster initialCluster = toPersist.get();
             toPersist = Optional.empty();
-            files.store(genesis);
-            protocol.onPersisted(genesis);
+            files.store(initialCluster);
+            protocol.onPersisted(initialCluster);
             LOG.info(
                     "node {} belongs to cluster {}; shards of each node: {}",
                     config.name(),
-                    genesis.clusterId(),
-                    genesis.shards());
+                    initialCluster.clusterId(),
+                    initialCluster.shards());
         }
     }
 
     private void answer(byte[] message) {
-        DiskQuestion question = DiskQuestion.decode(message).orElse(null);
+        ReplacementMessage decoded = ReplacementMessage.decode(message).orElse(null);
         JoinMessage joining = JoinMessage.decode(message).orElse(null);
-        if (question instanceof DiskQuestion.Ask ask) {
-            newcomers.ifPresent(reception -> reception.answer(ask));
-        } else if (joining instanceof JoinMessage.Ask(var node)) {
-            newcomers.ifPresent(reception -> reception.join(node));
-        } else if (question == null && joining == null) {
-            protocol.onHello(Hello.decode(message));
+        if (decoded instanceof ReplacementMessage.Request replacement) {
+            responder.ifPresent(handler -> handler.answer(replacement));
+        } else if (joining instanceof JoinMessage.Request(var node)) {
+            responder.ifPresent(handler -> handler.join(node));
+        } else if (decoded == null && joining == null) {
+            protocol.onHandshake(Handshake.decode(message));
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.formation.JoinMessage;
-import dev.stator.bootstrap.join.EntryPort.Step;
+import dev.stator.bootstrap.join.EntryPort.Continuation;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.NodeId;
 import java.io.IOException;
@@ -16,14 +16,14 @@ import org.slf4j.LoggerFactory;
 final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
     private static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final EntryConfig config;
     private final IdentityFiles files;
     private final EntryPort port;
     private final Inbox inbox;
-    private final Standing.Check check;
-    private long saidAtNanos;
+    private final StartCheckResult.Check check;
+    private long loggedAtNanos;
 
     /**
      * @param check runs before each request, because the control plane accepts any zone
@@ -33,13 +33,13 @@ final class ClusterJoin {
             IdentityFiles files,
             EntryPort port,
             Inbox inbox,
-            Standing.Check check) {
+            StartCheckResult.Check check) {
         this.config = config;
         this.files = files;
         this.port = port;
         this.inbox = inbox;
         this.check = check;
-        this.saidAtNanos = port.nanos() - SAY_EVERY_NANOS;
+        this.loggedAtNanos = port.nanos() - LOG_EVERY_NANOS;
     }
 
     /**
@@ -49,28 +49,28 @@ final class ClusterJoin {
      */
     static boolean isNeeded(EntryConfig config, IdentityFiles files, NodeId self)
             throws IOException {
-        Optional<Genesis> genesis = files.genesis();
-        return genesis.isEmpty()
-                || KnownNodes.open(files.disk(), genesis.get())
-                        .present()
+        Optional<InitialCluster> initialCluster = files.initialCluster();
+        return initialCluster.isEmpty()
+                || KnownNodes.open(files.disk(), initialCluster.get())
+                        .current()
                         .find(self)
                         .filter(known -> !known.roles().loseReplicasAs(config.self().roles()))
                         .isEmpty();
     }
 
     /** Continues once a member has welcomed the node. */
-    void run(NodeId self, Step then) throws IOException {
+    void run(NodeId self, Continuation then) throws IOException {
         inbox.clear();
-        ask(new JoinMessage.Ask(config.entryOf(self)).encode(), then);
+        ask(new JoinMessage.Request(config.entryOf(self)).encode(), then);
     }
 
-    private void ask(byte[] request, Step then) throws IOException {
-        if (port.nanos() - saidAtNanos >= SAY_EVERY_NANOS) {
-            saidAtNanos = port.nanos();
+    private void ask(byte[] request, Continuation then) throws IOException {
+        if (port.nanos() - loggedAtNanos >= LOG_EVERY_NANOS) {
+            loggedAtNanos = port.nanos();
             LOG.info("node {} asks to join the cluster", config.name());
         }
-        check.run(standing -> {
-            if (standing != Standing.UNKNOWN) {
+        check.run(checkResult -> {
+            if (checkResult != StartCheckResult.UNKNOWN) {
                 config.others()
                         .forEach(other -> port.senderTo(other.name(), other.rpc()).accept(request));
             }
@@ -78,13 +78,13 @@ final class ClusterJoin {
         });
     }
 
-    private void awaitAnswer(byte[] request, Step then) throws IOException {
+    private void awaitAnswer(byte[] request, Continuation then) throws IOException {
         inbox.poll(
                 ASK_EVERY_NANOS,
                 received -> {
                     Optional<JoinMessage> answer = received.flatMap(ClusterJoin::read);
                     if (answer.isPresent()) {
-                        take(answer.get());
+                        onAnswer(answer.get());
                         then.run();
                     } else {
                         ask(request, then);
@@ -95,41 +95,41 @@ final class ClusterJoin {
     private static Optional<JoinMessage> read(byte[] received) {
         try {
             return JoinMessage.decode(received)
-                    .filter(message -> !(message instanceof JoinMessage.Ask));
+                    .filter(message -> !(message instanceof JoinMessage.Request));
         } catch (MalformedEncodingException e) {
             LOG.warn("an answer that cannot be read: {}", e.getMessage());
             return Optional.empty();
         }
     }
 
-    private void take(JoinMessage answer) throws IOException {
+    private void onAnswer(JoinMessage answer) throws IOException {
         if (answer instanceof JoinMessage.Refused refused) {
             throw failure(refused);
         }
-        if (answer instanceof JoinMessage.Welcome welcome) {
-            refuseOtherCluster(welcome);
-            enter(files, welcome);
+        if (answer instanceof JoinMessage.JoinAccepted acceptance) {
+            refuseOtherCluster(acceptance);
+            enter(files, acceptance);
             LOG.info(
                     "node {} has joined cluster {} by way of {}",
                     config.name(),
-                    welcome.genesis().clusterId(),
-                    welcome.name());
+                    acceptance.initialCluster().clusterId(),
+                    acceptance.name());
         }
     }
 
     /** Refuses a directory of another cluster, because the group ids of two clusters collide. */
-    private void refuseOtherCluster(JoinMessage.Welcome welcome) throws IOException {
+    private void refuseOtherCluster(JoinMessage.JoinAccepted acceptance) throws IOException {
         Optional<UUID> other =
-                files.genesis()
-                        .map(Genesis::clusterId)
-                        .filter(own -> !own.equals(welcome.genesis().clusterId()));
+                files.initialCluster()
+                        .map(InitialCluster::clusterId)
+                        .filter(own -> !own.equals(acceptance.initialCluster().clusterId()));
         if (other.isPresent()) {
             throw StartRefusedException.notInCluster(
                     "the data directory %s belongs to cluster %s, but node '%s' to another one: drain and remove '%s' there, then start with an empty directory and --join"
                             .formatted(
                                     config.directory(),
                                     other.get(),
-                                    welcome.name(),
+                                    acceptance.name(),
                                     config.name()));
         }
     }
@@ -140,8 +140,8 @@ final class ClusterJoin {
     }
 
     /** Records the membership. The genesis is written last, so an interrupted start joins again. */
-    static void enter(IdentityFiles files, JoinMessage.Welcome welcome) throws IOException {
-        KnownNodes.begin(files.disk(), welcome.nodes());
-        files.store(welcome.genesis());
+    static void enter(IdentityFiles files, JoinMessage.JoinAccepted acceptance) throws IOException {
+        KnownNodes.begin(files.disk(), acceptance.nodes());
+        files.store(acceptance.initialCluster());
     }
 }

@@ -1,13 +1,13 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.DiskQuestion;
-import dev.stator.bootstrap.formation.DiskQuestion.Tell;
-import dev.stator.bootstrap.formation.Hello;
+import dev.stator.bootstrap.formation.Handshake;
 import dev.stator.bootstrap.formation.JoinMessage;
-import dev.stator.bootstrap.formation.JoinMessage.Welcome;
+import dev.stator.bootstrap.formation.JoinMessage.JoinAccepted;
+import dev.stator.bootstrap.formation.ReplacementMessage;
+import dev.stator.bootstrap.formation.ReplacementMessage.MemberInfo;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
-import dev.stator.bootstrap.join.EntryPort.Next;
+import dev.stator.bootstrap.join.EntryPort.Callback;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -38,7 +38,7 @@ final class DiskReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReplacement.class);
     private static final long ASK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long LIST_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * The rounds to wait for optional answers: from drained nodes, and after a node has called this
@@ -47,14 +47,15 @@ final class DiskReplacement {
     private static final int ROUNDS_OF_GRACE = 10;
 
     /** The run history of a member that no node has heard from. */
-    private static final RunHistory UNHEARD = new RunHistory(1, List.of(0L));
+    private static final IncarnationHistory INITIAL_HISTORY =
+            new IncarnationHistory(1, List.of(0L));
 
     private final EntryConfig config;
     private final IdentityFiles directory;
     private final EntryPort port;
     private final Inbox inbox;
-    private final Standing.Check check;
-    private final SortedMap<String, Tell> told = new TreeMap<>();
+    private final StartCheckResult.Check check;
+    private final SortedMap<String, MemberInfo> infos = new TreeMap<>();
     private final Set<String> unformed = new TreeSet<>();
 
     /** The nodes that have lost their disks too, and so know nothing about the member. */
@@ -66,29 +67,29 @@ final class DiskReplacement {
      */
     private final SortedMap<String, List<String>> others = new TreeMap<>();
 
-    private Optional<Welcome> welcome = Optional.empty();
+    private Optional<JoinAccepted> acceptance = Optional.empty();
     private long listAskedAtNanos;
-    private long sayAtNanos;
-    private Standing standing = Standing.UNKNOWN;
+    private long logAtNanos;
+    private StartCheckResult checkResult = StartCheckResult.UNKNOWN;
     private int round;
-    private int welcomedInRound;
+    private int acceptedInRound;
 
     /** The round in which a node first called this one a stranger, or zero. */
-    private int strangerInRound;
+    private int unlistedInRound;
 
     DiskReplacement(
             EntryConfig config,
             IdentityFiles directory,
             EntryPort port,
             Inbox inbox,
-            Standing.Check check) {
+            StartCheckResult.Check check) {
         this.config = config;
         this.directory = directory;
         this.port = port;
         this.inbox = inbox;
         this.check = check;
-        this.sayAtNanos = port.nanos();
-        this.listAskedAtNanos = sayAtNanos - LIST_EVERY_NANOS;
+        this.logAtNanos = port.nanos();
+        this.listAskedAtNanos = logAtNanos - LIST_EVERY_NANOS;
         config.others().forEach(node -> others.put(node.name(), List.of(node.rpc())));
     }
 
@@ -98,16 +99,18 @@ final class DiskReplacement {
      * @param then gets the control plane's answer; empty if the node was no member, or if the
      *     feature level allows no change of nodes
      */
-    void run(Next<Optional<Welcome>> then) throws IOException {
+    void run(Callback<Optional<JoinAccepted>> then) throws IOException {
         inbox.clear();
         beginRound(then);
     }
 
-    private void beginRound(Next<Optional<Welcome>> then) throws IOException {
-        boolean isDue = port.nanos() - sayAtNanos >= 0;
-        if (isDue || isAnswered() || (standing == Standing.UNKNOWN && !told.isEmpty())) {
+    private void beginRound(Callback<Optional<JoinAccepted>> then) throws IOException {
+        boolean isDue = port.nanos() - logAtNanos >= 0;
+        if (isDue
+                || isAnswered()
+                || (checkResult == StartCheckResult.UNKNOWN && !infos.isEmpty())) {
             check.run(found -> {
-                standing = found;
+                checkResult = found;
                 endOrAsk(isDue, then);
             });
         } else {
@@ -115,45 +118,48 @@ final class DiskReplacement {
         }
     }
 
-    private void endOrAsk(boolean tellsOperator, Next<Optional<Welcome>> then) throws IOException {
-        if (standing == Standing.LISTED || (!isAnswered() && isNew())) {
+    private void endOrAsk(boolean logsProgress, Callback<Optional<JoinAccepted>> then)
+            throws IOException {
+        if (checkResult == StartCheckResult.LISTED || (!isAnswered() && isNew())) {
             then.accept(Optional.empty());
-        } else if (isAnswered() && standing != Standing.UNKNOWN) {
-            prepare(List.copyOf(told.values()));
-            then.accept(welcome);
+        } else if (isAnswered() && checkResult != StartCheckResult.UNKNOWN) {
+            prepare(List.copyOf(infos.values()));
+            then.accept(acceptance);
         } else {
             List<String> missing = missing();
-            if (tellsOperator) {
-                sayAtNanos = port.nanos() + (round == 0 ? SAY_EVERY_NANOS / 2 : SAY_EVERY_NANOS);
-                sayWhatIsAwaited(missing);
+            if (logsProgress) {
+                logAtNanos = port.nanos() + (round == 0 ? LOG_EVERY_NANOS / 2 : LOG_EVERY_NANOS);
+                logMissingAnswers(missing);
             }
             ask(missing);
-            takeAnswers(port.nanos() + ASK_EVERY_NANOS, then);
+            pollAnswers(port.nanos() + ASK_EVERY_NANOS, then);
         }
     }
 
-    private void takeAnswers(long untilNanos, Next<Optional<Welcome>> then) throws IOException {
+    private void pollAnswers(long untilNanos, Callback<Optional<JoinAccepted>> then)
+            throws IOException {
         inbox.poll(
                 untilNanos - port.nanos(),
                 answer -> {
                     if (answer.isPresent()) {
-                        take(answer.get());
+                        onAnswer(answer.get());
                     }
                     if (answer.isPresent() && untilNanos - port.nanos() > 0) {
-                        takeAnswers(untilNanos, then);
+                        pollAnswers(untilNanos, then);
                     } else {
                         beginRound(then);
                     }
                 });
     }
 
-    private void sayWhatIsAwaited(List<String> missing) {
+    private void logMissingAnswers(List<String> missing) {
         List<String> empty = missing.stream().filter(emptied::contains).toList();
-        List<String> silent = missing.stream().filter(name -> !emptied.contains(name)).toList();
+        List<String> unresponsive =
+                missing.stream().filter(name -> !emptied.contains(name)).toList();
         String path = config.directory();
-        if (told.isEmpty()) {
+        if (infos.isEmpty()) {
             LOG.info("{} was empty: asking {} which replicas it had", path, missing);
-        } else if (welcome.isEmpty() && !empty.isEmpty()) {
+        } else if (acceptance.isEmpty() && !empty.isEmpty()) {
             LOG.error(
                     "node {} cannot be rebuilt: the data directories of {} are lost as well, and the control plane has no quorum."
                             + " Do not empty those of {}: they may hold the last copies."
@@ -161,18 +167,18 @@ final class DiskReplacement {
                             + " If they are lost for good, 'stator recover' reads the tables out of the remaining ones",
                     config.name(),
                     empty,
-                    told.keySet(),
-                    silent.isEmpty() ? "" : ", or start " + silent);
-        } else if (welcome.isEmpty()) {
+                    infos.keySet(),
+                    unresponsive.isEmpty() ? "" : ", or start " + unresponsive);
+        } else if (acceptance.isEmpty()) {
             LOG.warn(
                     "{} cannot be rebuilt while the control plane does not answer: start the nodes that are down{}",
                     path,
-                    silent.isEmpty() ? "" : "; no answer has come from " + silent);
+                    unresponsive.isEmpty() ? "" : "; no answer has come from " + unresponsive);
         } else {
             LOG.warn(
                     "{} cannot be rebuilt before {} have answered: start them, or drain those that are dead",
                     path,
-                    silent);
+                    unresponsive);
         }
     }
 
@@ -182,10 +188,10 @@ final class DiskReplacement {
      */
     private void ask(List<String> missing) {
         round++;
-        byte[] question = new DiskQuestion.Ask(config.name(), ownAddress()).encode();
-        missing.forEach(name -> send(name, question));
-        if (!told.isEmpty()) {
-            send(List.copyOf(told.keySet()).get(Math.floorMod(round, told.size())), question);
+        byte[] request = new ReplacementMessage.Request(config.name(), ownAddress()).encode();
+        missing.forEach(name -> send(name, request));
+        if (!infos.isEmpty()) {
+            send(List.copyOf(infos.keySet()).get(Math.floorMod(round, infos.size())), request);
         }
     }
 
@@ -194,39 +200,39 @@ final class DiskReplacement {
      * confirmed the membership, because a removed member would join again. It also waits for the
      * start check, because the request would take the address from a running namesake.
      */
-    private void askForList(Tell tell) {
-        if (tell.level() >= FeatureLevel.NODES_JOIN
-                && standing != Standing.UNKNOWN
-                && strangerInRound == 0
+    private void askForList(MemberInfo info) {
+        if (info.level() >= FeatureLevel.NODES_JOIN
+                && checkResult != StartCheckResult.UNKNOWN
+                && unlistedInRound == 0
                 && port.nanos() - listAskedAtNanos >= LIST_EVERY_NANOS) {
             listAskedAtNanos = port.nanos();
-            String rack = tell.level() >= FeatureLevel.PLACEMENT ? config.self().rack() : "";
+            String rack = info.level() >= FeatureLevel.PLACEMENT ? config.self().rack() : "";
             send(
-                    tell.name(),
-                    new JoinMessage.Ask(config.entryOf(tell.node()).inRack(rack)).encode());
+                    info.name(),
+                    new JoinMessage.Request(config.entryOf(info.node()).inRack(rack)).encode());
         }
     }
 
-    private void send(String name, byte[] question) {
+    private void send(String name, byte[] request) {
         List<String> addresses = others.getOrDefault(name, List.of());
         if (!addresses.isEmpty()) {
-            port.senderTo(name, addresses.get(port.nextInt(addresses.size()))).accept(question);
+            port.senderTo(name, addresses.get(port.nextInt(addresses.size()))).accept(request);
         }
     }
 
     private boolean isAnswered() {
         boolean knowsNodes =
-                welcome.isPresent()
-                        || told.values().stream()
-                                .allMatch(tell -> tell.level() < FeatureLevel.NODES_JOIN);
-        return knowsNodes && !told.isEmpty() && missing().stream().noneMatch(this::isWaitedFor);
+                acceptance.isPresent()
+                        || infos.values().stream()
+                                .allMatch(info -> info.level() < FeatureLevel.NODES_JOIN);
+        return knowsNodes && !infos.isEmpty() && missing().stream().noneMatch(this::isWaitedFor);
     }
 
     /** Returns whether the node was no member of a cluster. */
     private boolean isNew() {
         return config.flags().join()
-                ? strangerInRound > 0 && round > strangerInRound + ROUNDS_OF_GRACE
-                : told.isEmpty() && unformed.containsAll(missing());
+                ? unlistedInRound > 0 && round > unlistedInRound + ROUNDS_OF_GRACE
+                : infos.isEmpty() && unformed.containsAll(missing());
     }
 
     /**
@@ -235,13 +241,13 @@ final class DiskReplacement {
      * versions cannot read a question that has one.
      */
     private String ownAddress() {
-        boolean mayBeRead = welcome.isPresent() || standing == Standing.UNLISTED;
-        boolean tells = config.flags().join() || (mayBeRead && round % 2 == 0);
-        return tells ? config.self().rpc() : "";
+        boolean mayBeRead = acceptance.isPresent() || checkResult == StartCheckResult.UNLISTED;
+        boolean sendsAddress = config.flags().join() || (mayBeRead && round % 2 == 0);
+        return sendsAddress ? config.self().rpc() : "";
     }
 
     private List<String> missing() {
-        return others.keySet().stream().filter(name -> !told.containsKey(name)).toList();
+        return others.keySet().stream().filter(name -> !infos.containsKey(name)).toList();
     }
 
     /**
@@ -249,41 +255,41 @@ final class DiskReplacement {
      * drain a dead node, but cannot always remove it before this node is back.
      */
     private boolean isWaitedFor(String name) {
-        if (welcome.isEmpty()) {
+        if (acceptance.isEmpty()) {
             return true;
         }
         boolean isDrained =
-                welcome.get().nodes().named(name).filter(ClusterNode::leaves).isPresent();
+                acceptance.get().nodes().named(name).filter(ClusterNode::isDraining).isPresent();
         return !emptied.contains(name)
-                && (!isDrained || round <= welcomedInRound + ROUNDS_OF_GRACE);
+                && (!isDrained || round <= acceptedInRound + ROUNDS_OF_GRACE);
     }
 
-    private void take(byte[] answer) throws StartRefusedException {
+    private void onAnswer(byte[] answer) throws StartRefusedException {
         try {
-            DiskQuestion question = DiskQuestion.decode(answer).orElse(null);
+            ReplacementMessage message = ReplacementMessage.decode(answer).orElse(null);
             JoinMessage joining = JoinMessage.decode(answer).orElse(null);
-            if (question instanceof Tell tell && others.containsKey(tell.name())) {
-                if (told.isEmpty()) {
-                    strangerInRound = 0;
+            if (message instanceof MemberInfo info && others.containsKey(info.name())) {
+                if (infos.isEmpty()) {
+                    unlistedInRound = 0;
                 }
-                told.put(tell.name(), tell);
-                askForList(tell);
-            } else if (question instanceof DiskQuestion.Ask(String name, var _)) {
+                infos.put(info.name(), info);
+                askForList(info);
+            } else if (message instanceof ReplacementMessage.Request(String name, var _)) {
                 unformed.add(name);
                 emptied.add(name);
-            } else if (question instanceof DiskQuestion.Stranger(String name)) {
+            } else if (message instanceof ReplacementMessage.Unlisted(String name)) {
                 // A node that was down may not know yet that the member has joined.
-                if ((told.isEmpty() || told.containsKey(name)) && strangerInRound == 0) {
-                    strangerInRound = round;
+                if ((infos.isEmpty() || infos.containsKey(name)) && unlistedInRound == 0) {
+                    unlistedInRound = round;
                 }
-            } else if (joining instanceof Welcome listed) {
-                know(listed);
+            } else if (joining instanceof JoinAccepted listed) {
+                updateNodes(listed);
             } else if (joining instanceof JoinMessage.Refused refused) {
                 throw ClusterJoin.failure(refused);
-            } else if (question == null && joining == null) {
-                Hello hello = Hello.decode(answer);
-                if (hello.genesis().isEmpty()) {
-                    unformed.add(hello.name());
+            } else if (message == null && joining == null) {
+                Handshake handshake = Handshake.decode(answer);
+                if (handshake.initialCluster().isEmpty()) {
+                    unformed.add(handshake.name());
                 }
             }
         } catch (MalformedEncodingException e) {
@@ -291,10 +297,10 @@ final class DiskReplacement {
         }
     }
 
-    private void know(Welcome listed) {
-        if (welcome.isEmpty() || listed.nodes().version() > welcome.get().nodes().version()) {
-            welcome = Optional.of(listed);
-            welcomedInRound = round;
+    private void updateNodes(JoinAccepted listed) {
+        if (acceptance.isEmpty() || listed.nodes().version() > acceptance.get().nodes().version()) {
+            acceptance = Optional.of(listed);
+            acceptedInRound = round;
             others.clear();
             listed.nodes()
                     .nodes()
@@ -303,9 +309,9 @@ final class DiskReplacement {
         }
     }
 
-    private void prepare(List<Tell> all) throws IOException {
-        Tell first = all.getFirst();
-        for (Tell each : all) {
+    private void prepare(List<MemberInfo> all) throws IOException {
+        MemberInfo first = all.getFirst();
+        for (MemberInfo each : all) {
             if (!each.node().equals(first.node())) {
                 throw StartRefusedException.notInCluster(
                         "nodes '%s' and '%s' belong to different clusters"
@@ -318,15 +324,15 @@ final class DiskReplacement {
                                 .formatted(FeatureLevel.DISKS_REPLACED, each.name(), each.level()));
             }
         }
-        RunHistory lastRun =
+        IncarnationHistory lastIncarnation =
                 all.stream()
-                        .flatMap(tell -> tell.lastRun().stream())
-                        .max(Comparator.comparingLong(RunHistory::incarnation))
-                        .orElse(UNHEARD);
-        long lastGroup = all.stream().mapToLong(Tell::lastGroup).max().orElseThrow();
+                        .flatMap(info -> info.lastIncarnation().stream())
+                        .max(Comparator.comparingLong(IncarnationHistory::incarnation))
+                        .orElse(INITIAL_HISTORY);
+        long lastGroup = all.stream().mapToLong(MemberInfo::lastGroup).max().orElseThrow();
         directory.deleteIdentity();
         UUID node = new UUID(first.node().high(), first.node().low());
-        Replacement.prepare(directory.disk(), node, lastRun, lastGroup);
+        Replacement.prepare(directory.disk(), node, lastIncarnation, lastGroup);
         LOG.warn("{} was empty: it is rebuilt from the other nodes", config.directory());
     }
 }

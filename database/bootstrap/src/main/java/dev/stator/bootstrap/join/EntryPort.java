@@ -13,7 +13,7 @@ public interface EntryPort {
     /** Returns the time of a monotonic clock. */
     long nanos();
 
-    void after(long nanos, Step step);
+    void after(long nanos, Continuation step);
 
     /**
      * Returns a sender of single messages to another node, which any thread may use. A message may
@@ -24,18 +24,18 @@ public interface EntryPort {
     Consumer<byte[]> senderTo(String name, String address);
 
     /** Sends a question that is answered on its connection. The reply may never come. */
-    void ask(String name, String address, byte[] question, Next<Reply> then);
+    void ask(String name, String address, byte[] request, Callback<Reply> then);
 
     /** Returns a random number from zero to below the bound. */
     int nextInt(int bound);
 
     /** Continues a start. */
-    interface Step {
+    interface Continuation {
         void run() throws IOException;
     }
 
     /** Continues a start with a result. */
-    interface Next<T> {
+    interface Callback<T> {
         void accept(T result) throws IOException;
     }
 

@@ -1,10 +1,10 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.identity.OlderCopyException;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.StaleCopyException;
 import dev.stator.replication.Invariants;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.DurableFile;
@@ -16,36 +16,38 @@ import java.util.UUID;
 
 /** The small files of a data directory that say who its node is, and in which cluster. */
 public record IdentityFiles(Disk disk) {
-    /** The file that holds the {@link Genesis}, and so makes the node a member of a cluster. */
-    public static final String GENESIS_FILE = "cluster";
+    /**
+     * The file that holds the {@link InitialCluster}, and so makes the node a member of a cluster.
+     */
+    public static final String CLUSTER_FILE = "cluster";
 
     /** The file with the last known list of nodes. */
     public static final String NODES_FILE = "nodes";
 
-    private static final String FORGETFUL_FILE = "forgetful";
+    private static final String STALE_COPY_FILE = "forgetful";
 
     /** A node's identity and its runs, including the one that begins. */
-    public record Run(NodeIdentity identity, RunHistory runs) {}
+    public record PlannedStart(NodeIdentity identity, IncarnationHistory incarnations) {}
 
     /** What a directory held before a run, and gets back if the start fails. */
-    public record Before(boolean hasIdentity, Optional<RunHistory> runs) {}
+    public record PriorState(boolean hasIdentity, Optional<IncarnationHistory> incarnations) {}
 
     public Optional<NodeIdentity> identity() throws IOException {
         return NodeIdentity.read(disk);
     }
 
     /** Returns the genesis of the directory's cluster, or empty if it belongs to none. */
-    public Optional<Genesis> genesis() throws IOException {
-        return new DurableFile(disk, GENESIS_FILE).read().map(Genesis::decode);
+    public Optional<InitialCluster> initialCluster() throws IOException {
+        return new DurableFile(disk, CLUSTER_FILE).read().map(InitialCluster::decode);
     }
 
-    void store(Genesis genesis) throws IOException {
-        new DurableFile(disk, GENESIS_FILE).replace(genesis.encode());
+    void store(InitialCluster initialCluster) throws IOException {
+        new DurableFile(disk, CLUSTER_FILE).replace(initialCluster.encode());
     }
 
     /** Returns the recorded runs, or empty if there was none. */
-    Optional<RunHistory> runs() throws IOException {
-        return RunHistory.read(disk);
+    Optional<IncarnationHistory> incarnations() throws IOException {
+        return IncarnationHistory.read(disk);
     }
 
     /**
@@ -54,16 +56,17 @@ public record IdentityFiles(Disk disk) {
      * @param fresh the identity that an empty directory gets, which is the only write
      * @param name a random name for the run
      */
-    public Run planRun(UUID fresh, long name) throws IOException {
-        NodeIdentity identity = NodeIdentity.openOrMint(disk, fresh);
-        checkNotForgetful();
-        return new Run(identity, RunHistory.plan(disk, identity.initialized(), name));
+    public PlannedStart planStart(UUID fresh, long name) throws IOException {
+        NodeIdentity identity = NodeIdentity.openOrCreate(disk, fresh);
+        checkNotStaleCopy();
+        return new PlannedStart(
+                identity, IncarnationHistory.plan(disk, identity.initialized(), name));
     }
 
-    /** Returns what {@link #undoRun} needs. Call it before the first write of a run. */
-    public Before beforeRun() throws IOException {
+    /** Returns what {@link #undoStart} needs. Call it before the first write of a run. */
+    public PriorState priorState() throws IOException {
         boolean hasIdentity = identity().isPresent();
-        return new Before(hasIdentity, hasIdentity ? runs() : Optional.empty());
+        return new PriorState(hasIdentity, hasIdentity ? incarnations() : Optional.empty());
     }
 
     /**
@@ -72,10 +75,10 @@ public record IdentityFiles(Disk disk) {
      *
      * @param isRefused whether it is certain that no cluster has accepted a new identity
      */
-    public void undoRun(Before before, boolean isRefused) throws IOException {
-        if (before.runs().isPresent()) {
-            if (!before.runs().equals(runs())) {
-                before.runs().get().store(disk);
+    public void undoStart(PriorState before, boolean isRefused) throws IOException {
+        if (before.incarnations().isPresent()) {
+            if (!before.incarnations().equals(incarnations())) {
+                before.incarnations().get().store(disk);
             }
         } else if (!before.hasIdentity() && isRefused && isUnused() && identity().isPresent()) {
             deleteIdentity();
@@ -86,15 +89,15 @@ public record IdentityFiles(Disk disk) {
      * Marks the directory as an older copy, because another node knows runs that it lacks. Every
      * later start refuses it, also while no such node is up.
      */
-    public void markForgetful(String reason) throws IOException {
-        new DurableFile(disk, FORGETFUL_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
+    public void markStaleCopy(String reason) throws IOException {
+        new DurableFile(disk, STALE_COPY_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Fails if the directory is {@linkplain #markForgetful marked} as an older copy. */
-    public void checkNotForgetful() throws IOException {
-        Optional<byte[]> reason = new DurableFile(disk, FORGETFUL_FILE).read();
+    /** Fails if the directory is {@linkplain #markStaleCopy marked} as an older copy. */
+    public void checkNotStaleCopy() throws IOException {
+        Optional<byte[]> reason = new DurableFile(disk, STALE_COPY_FILE).read();
         if (reason.isPresent()) {
-            throw new OlderCopyException(new String(reason.get(), StandardCharsets.UTF_8));
+            throw new StaleCopyException(new String(reason.get(), StandardCharsets.UTF_8));
         }
     }
 
@@ -119,7 +122,7 @@ public record IdentityFiles(Disk disk) {
         Invariants.check(
                 isUnused(), "the identity of a used directory is to be deleted", disk, disk.list());
         // The runs are deleted first: a first start also passes through an identity without runs.
-        for (String file : List.of(RunHistory.FILE_NAME, NodeIdentity.FILE_NAME)) {
+        for (String file : List.of(IncarnationHistory.FILE_NAME, NodeIdentity.FILE_NAME)) {
             if (disk.list().contains(file)) {
                 disk.delete(file);
                 disk.syncDirectory();

@@ -1,6 +1,6 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.join.EntryPort.Next;
+import dev.stator.bootstrap.join.EntryPort.Callback;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -14,14 +14,14 @@ final class Inbox {
 
     private final EntryPort port;
     private final Queue<byte[]> messages = new ArrayDeque<>();
-    private @Nullable Next<byte[]> reader;
+    private @Nullable Callback<byte[]> reader;
 
     Inbox(EntryPort port) {
         this.port = port;
     }
 
     void add(byte[] message) throws IOException {
-        Next<byte[]> waiting = reader;
+        Callback<byte[]> waiting = reader;
         if (waiting != null) {
             reader = null;
             waiting.accept(message);
@@ -36,7 +36,7 @@ final class Inbox {
     }
 
     /** Continues with the next message. */
-    void take(Next<byte[]> then) throws IOException {
+    void take(Callback<byte[]> then) throws IOException {
         if (messages.isEmpty()) {
             reader = then;
         } else {
@@ -45,8 +45,8 @@ final class Inbox {
     }
 
     /** Continues with the next message, or with none after the time. */
-    void poll(long nanos, Next<Optional<byte[]>> then) throws IOException {
-        Next<byte[]> waiting = message -> then.accept(Optional.of(message));
+    void poll(long nanos, Callback<Optional<byte[]>> then) throws IOException {
+        Callback<byte[]> waiting = message -> then.accept(Optional.of(message));
         if (messages.isEmpty()) {
             port.after(
                     Math.max(0, nanos),

@@ -1,6 +1,6 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
@@ -23,19 +23,20 @@ public final class KnownNodes {
     private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
 
     private final DurableFile file;
-    private volatile NodeList present;
+    private volatile NodeList current;
     private Consumer<NodeList> listener = _ -> {};
 
-    private KnownNodes(DurableFile file, NodeList present) {
+    private KnownNodes(DurableFile file, NodeList current) {
         this.file = file;
-        this.present = present;
+        this.current = current;
     }
 
     /** Reads the stored list. Without one, the list holds the founders. */
-    public static KnownNodes open(Disk disk, Genesis genesis) throws IOException {
+    public static KnownNodes open(Disk disk, InitialCluster initialCluster) throws IOException {
         DurableFile file = new DurableFile(disk, IdentityFiles.NODES_FILE);
         return new KnownNodes(
-                file, file.read().map(NodeList::decode).orElse(new NodeList(0, genesis.nodes())));
+                file,
+                file.read().map(NodeList::decode).orElse(new NodeList(0, initialCluster.nodes())));
     }
 
     /** Stores the first list of a node that has just joined. */
@@ -47,11 +48,11 @@ public final class KnownNodes {
      * Refuses the start if the directory belongs to another or a removed node, or if the configured
      * zone or roles are not allowed for it.
      */
-    void checkPlaceOf(EntryConfig config, NodeId self) throws StartRefusedException {
+    void checkConfigOf(EntryConfig config, NodeId self) throws StartRefusedException {
         checkNameOf(config, self);
-        Optional<ClusterNode> known = present.find(self);
+        Optional<ClusterNode> known = current.find(self);
         if (known.isEmpty()) {
-            throw StartRefusedException.notInCluster(StartRules.takenOut(config.name()));
+            throw StartRefusedException.notInCluster(StartRules.removedNode(config.name()));
         }
         if (!known.get().zone().equals(config.self().zone())) {
             throw StartRefusedException.notInCluster(
@@ -83,7 +84,7 @@ public final class KnownNodes {
                                     config.name()));
         }
         List<NodeRole> needed =
-                present.rolesOnlyOf(known).stream().filter(role -> !wanted.has(role)).toList();
+                current.rolesOnlyOf(known).stream().filter(role -> !wanted.has(role)).toList();
         if (!needed.isEmpty()) {
             throw StartRefusedException.notInCluster(
                     "node '%s' is the only one of the cluster with the role %s: start another one with it first"
@@ -91,41 +92,41 @@ public final class KnownNodes {
         }
     }
 
-    public NodeList present() {
-        return present;
+    public NodeList current() {
+        return current;
     }
 
     public Optional<String> nameOf(NodeId node) {
-        return present.find(node).map(ClusterNode::name);
+        return current.find(node).map(ClusterNode::name);
     }
 
     /**
-     * @param follower receives the present list at once, and then each change
+     * @param subscriber receives the present list at once, and then each change
      */
-    public synchronized void follow(Consumer<NodeList> follower) {
-        listener = follower;
-        follower.accept(present);
+    public synchronized void subscribe(Consumer<NodeList> subscriber) {
+        listener = subscriber;
+        subscriber.accept(current);
     }
 
     /**
      * Takes a list from auto-admin unless it is outdated. A newer list blocks until it is on disk.
      */
-    public void take(NodeList told) {
-        if (told.version() > present.version()) {
-            change(told);
+    public void update(NodeList received) {
+        if (received.version() > current.version()) {
+            change(received);
         }
     }
 
-    private synchronized void change(NodeList told) {
-        if (told.version() <= present.version()) {
+    private synchronized void change(NodeList received) {
+        if (received.version() <= current.version()) {
             return;
         }
         try {
-            file.replace(told.encode());
+            file.replace(received.encode());
         } catch (IOException e) {
             LOG.warn("the list of nodes could not be kept: {}", e.toString());
         }
-        present = told;
-        listener.accept(told);
+        current = received;
+        listener.accept(received);
     }
 }

@@ -1,7 +1,7 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.Inquiry.Activity;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.replication.NodeId;
@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** What the running roles of a member know and do for {@link Newcomers}. */
+/** What the running roles of a member know and do for {@link StartResponder}. */
 public interface MemberPort {
     /** Returns the latest run of another node that this one has recorded. */
-    Optional<RunHistory> lastRunOf(NodeId node);
+    Optional<IncarnationHistory> lastIncarnationOf(NodeId node);
 
     /**
      * Returns the highest group id in the WAL, among the replicas, and in MemDS. It is empty while

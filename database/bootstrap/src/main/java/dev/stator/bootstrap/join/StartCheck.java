@@ -1,12 +1,12 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.Genesis;
-import dev.stator.bootstrap.formation.Inquiry;
-import dev.stator.bootstrap.formation.Inquiry.Activity;
-import dev.stator.bootstrap.formation.Inquiry.InCluster;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.formation.StartCheckMessage;
+import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
+import dev.stator.bootstrap.formation.StartCheckMessage.InCluster;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.identity.OlderCopyException;
-import dev.stator.bootstrap.join.EntryPort.Next;
+import dev.stator.bootstrap.identity.StaleCopyException;
+import dev.stator.bootstrap.join.EntryPort.Callback;
 import dev.stator.bootstrap.join.EntryPort.Reply;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -25,10 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the {@link Inquiry} of a starting node, and refuses the start by {@link StartRules}. An
- * unreachable node raises no objection, so the nodes of a cluster can start in any order.
+ * Sends the {@link StartCheckMessage} of a starting node, and refuses the start by {@link
+ * StartRules}. An unreachable node raises no objection, so the nodes of a cluster can start in any
+ * order.
  */
-final class StartCheck implements Standing.Check {
+final class StartCheck implements StartCheckResult.Check {
     private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
 
     /** A member asks at most this many nodes. One node that hears a namesake is enough. */
@@ -37,7 +38,7 @@ final class StartCheck implements Standing.Check {
     /** A node that hangs delays the start of a member by this time. */
     private static final long MEMBER_WAIT_MILLIS_MAX = 2_500;
 
-    private static final long NEWCOMER_WAIT_MILLIS_MAX = 5_000;
+    private static final long JOINING_WAIT_MILLIS_MAX = 5_000;
 
     /**
      * A refusal must be confirmed after this time, because a newer list of nodes may be on its way.
@@ -45,7 +46,7 @@ final class StartCheck implements Standing.Check {
     private static final long CONFIRM_AFTER_MILLIS = 300;
 
     /** A silent connection times out within this many inquiries. */
-    private static final int INQUIRIES_MAX = 6;
+    private static final int ATTEMPTS_MAX = 6;
 
     private final EntryConfig config;
     private final IdentityFiles directory;
@@ -61,29 +62,30 @@ final class StartCheck implements Standing.Check {
     }
 
     @Override
-    public void run(Next<Standing> then) throws IOException {
+    public void run(Callback<StartCheckResult> then) throws IOException {
         Optional<NodeIdentity> identity = directory.identity();
         Optional<NodeId> node = identity.map(NodeIdentity::nodeId);
-        Optional<Genesis> genesis = directory.genesis();
-        if (identity.isEmpty() || genesis.isEmpty()) {
-            judge(
+        Optional<InitialCluster> initialCluster = directory.initialCluster();
+        if (identity.isEmpty() || initialCluster.isEmpty()) {
+            evaluate(
                     new StartRules(config, node, Optional.empty(), directory.isUnused()),
                     configured(),
                     then);
             return;
         }
         NodeId self = node.orElseThrow();
-        KnownNodes known = KnownNodes.open(directory.disk(), genesis.get());
+        KnownNodes known = KnownNodes.open(directory.disk(), initialCluster.get());
         known.checkNameOf(config, self);
-        NodeList nodes = known.present();
+        NodeList nodes = known.current();
         boolean isListed = nodes.find(self).isPresent();
-        if (isListed && identity.get().level() < FeatureLevel.START_INQUIRY) {
-            then.accept(Standing.UNCHECKED);
+        if (isListed && identity.get().level() < FeatureLevel.START_CHECK) {
+            then.accept(StartCheckResult.UNCHECKED);
             return;
         }
         StartRules.Membership membership =
-                new StartRules.Membership(genesis.get().clusterId(), nodes.version(), isListed);
-        judge(
+                new StartRules.Membership(
+                        initialCluster.get().clusterId(), nodes.version(), isListed);
+        evaluate(
                 new StartRules(config, node, Optional.of(membership), false),
                 isListed ? askedByMember(nodes, self) : configured(),
                 then);
@@ -117,54 +119,58 @@ final class StartCheck implements Standing.Check {
         }
     }
 
-    private void judge(StartRules rules, Map<String, String> others, Next<Standing> then) {
+    private void evaluate(
+            StartRules rules, Map<String, String> others, Callback<StartCheckResult> then) {
         askUntilCertain(
                 rules,
                 others,
                 1,
                 answers -> {
                     if (rules.refusal(answers).isEmpty()) {
-                        then.accept(standing(rules, answers));
+                        then.accept(resultOf(rules, answers));
                         return;
                     }
-                    Next<List<InCluster>> confirmed =
+                    Callback<List<InCluster>> confirmed =
                             again ->
-                                    then.accept(standing(rules, again.isEmpty() ? answers : again));
+                                    then.accept(resultOf(rules, again.isEmpty() ? answers : again));
                     port.after(
                             TimeUnit.MILLISECONDS.toNanos(CONFIRM_AFTER_MILLIS),
                             () -> askUntilCertain(rules, others, 1, confirmed));
                 });
     }
 
-    private Standing standing(StartRules rules, List<InCluster> answers) throws IOException {
+    private StartCheckResult resultOf(StartRules rules, List<InCluster> answers)
+            throws IOException {
         Optional<String> refusal = rules.refusal(answers);
         if (refusal.isPresent()) {
             throw StartRefusedException.notInCluster(refusal.get());
         }
         if (rules.membership().isPresent()) {
-            refuseOlderCopy(rules, answers);
+            refuseStaleCopy(rules, answers);
         }
         if (rules.ofOwnCluster(answers).isEmpty()) {
-            return isUnanswered ? Standing.UNCHECKED : Standing.UNKNOWN;
+            return isUnanswered ? StartCheckResult.UNCHECKED : StartCheckResult.UNKNOWN;
         }
-        return rules.isListed(answers) ? Standing.LISTED : Standing.UNLISTED;
+        return rules.isListed(answers) ? StartCheckResult.LISTED : StartCheckResult.UNLISTED;
     }
 
     /** The mark is the one trace of this refusal: the witness may be down at the next start. */
-    private void refuseOlderCopy(StartRules rules, List<InCluster> answers) throws IOException {
-        directory.checkNotForgetful();
-        Optional<String> witness =
-                directory.runs().flatMap(runs -> rules.witnessOfLaterRun(answers, runs));
-        if (witness.isPresent()) {
+    private void refuseStaleCopy(StartRules rules, List<InCluster> answers) throws IOException {
+        directory.checkNotStaleCopy();
+        Optional<String> reporter =
+                directory
+                        .incarnations()
+                        .flatMap(history -> rules.reporterOfStaleCopy(answers, history));
+        if (reporter.isPresent()) {
             String reason =
                     "node '%s' has seen a start of this node that its directory does not record"
-                            .formatted(witness.get());
+                            .formatted(reporter.get());
             try {
-                directory.markForgetful(reason);
+                directory.markStaleCopy(reason);
             } catch (IOException e) {
                 LOG.error("the directory could not be marked as an older copy: {}", e.getMessage());
             }
-            throw new OlderCopyException(reason);
+            throw new StaleCopyException(reason);
         }
     }
 
@@ -173,16 +179,19 @@ final class StartCheck implements Standing.Check {
      * pause.
      */
     private void askUntilCertain(
-            StartRules rules, Map<String, String> others, int attempt, Next<List<InCluster>> then) {
+            StartRules rules,
+            Map<String, String> others,
+            int attempt,
+            Callback<List<InCluster>> then) {
         long waitMillis =
-                rules.membership().isPresent() ? MEMBER_WAIT_MILLIS_MAX : NEWCOMER_WAIT_MILLIS_MAX;
-        Next<List<InCluster>> answered =
+                rules.membership().isPresent() ? MEMBER_WAIT_MILLIS_MAX : JOINING_WAIT_MILLIS_MAX;
+        Callback<List<InCluster>> answered =
                 answers -> {
-                    List<Activity> heard =
+                    List<Activity> activities =
                             rules.ofOwnCluster(answers).stream().map(InCluster::activity).toList();
-                    if (heard.contains(Activity.RUNNING)
-                            || !heard.contains(Activity.SILENT)
-                            || attempt == INQUIRIES_MAX) {
+                    if (activities.contains(Activity.RUNNING)
+                            || !activities.contains(Activity.UNRESPONSIVE)
+                            || attempt == ATTEMPTS_MAX) {
                         then.accept(answers);
                     } else {
                         askUntilCertain(rules, others, attempt + 1, then);
@@ -193,7 +202,7 @@ final class StartCheck implements Standing.Check {
 
     /** One inquiry to each node. It ends with the last reply, or when its time is up. */
     private final class Round {
-        private final Next<List<InCluster>> then;
+        private final Callback<List<InCluster>> then;
 
         /** The answers by the order in which the nodes were asked. */
         private final SortedMap<Integer, InCluster> answers = new TreeMap<>();
@@ -201,21 +210,21 @@ final class StartCheck implements Standing.Check {
         private int pending;
         private boolean isOver;
 
-        Round(Next<List<InCluster>> then) {
+        Round(Callback<List<InCluster>> then) {
             this.then = then;
         }
 
         void ask(Map<String, String> others, long waitMillis) {
-            byte[] question = new Inquiry.Ask(config.name()).encode();
+            byte[] request = new StartCheckMessage.Request(config.name()).encode();
             isUnanswered = false;
             others.forEach((address, name) -> {
                 int index = pending++;
-                port.ask(name, address, question, reply -> take(index, reply));
+                port.ask(name, address, request, reply -> onReply(index, reply));
             });
             port.after(others.isEmpty() ? 0 : TimeUnit.MILLISECONDS.toNanos(waitMillis), this::end);
         }
 
-        private void take(int index, Reply reply) throws IOException {
+        private void onReply(int index, Reply reply) throws IOException {
             if (isOver) {
                 return;
             }
@@ -233,7 +242,7 @@ final class StartCheck implements Standing.Check {
 
         private void read(int index, byte[] answer) {
             try {
-                if (Inquiry.decode(answer) instanceof InCluster member) {
+                if (StartCheckMessage.decode(answer) instanceof InCluster member) {
                     answers.put(index, member);
                 }
             } catch (MalformedEncodingException e) {

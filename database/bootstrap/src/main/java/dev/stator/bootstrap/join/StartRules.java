@@ -1,8 +1,8 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.formation.Inquiry.Activity;
-import dev.stator.bootstrap.formation.Inquiry.InCluster;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
+import dev.stator.bootstrap.formation.StartCheckMessage.InCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
 import java.util.Comparator;
@@ -42,15 +42,15 @@ record StartRules(
             return otherCluster(answers);
         }
         InCluster newest = newest(own);
-        Optional<ClusterNode> namesake = newest.namesake();
-        boolean runs = own.stream().anyMatch(answer -> answer.activity() == Activity.RUNNING);
+        Optional<ClusterNode> listedNode = newest.listedNode();
+        boolean isRunning = own.stream().anyMatch(answer -> answer.activity() == Activity.RUNNING);
         if (isListedBy(newest)) {
-            return runs ? namesake.map(this::secondProcess) : Optional.empty();
+            return isRunning ? listedNode.map(this::secondProcess) : Optional.empty();
         }
         if (isListed(answers)) {
             return Optional.empty(); // The other nodes do not know yet that it has joined.
         }
-        if (namesake.isEmpty()) {
+        if (listedNode.isEmpty()) {
             return unknownName(newest);
         }
         if (membership.isPresent()) {
@@ -58,18 +58,20 @@ record StartRules(
                     "the node of %s was taken out of the cluster, and another one has the name '%s': start with an empty directory, another name and --join"
                             .formatted(config.directory(), config.name()));
         }
-        return runs ? namesake.map(this::runningNamesake) : stoppedNamesake(namesake.get());
+        return isRunning
+                ? listedNode.map(this::nameOfRunningNode)
+                : nameOfStoppedNode(listedNode.get());
     }
 
     /**
      * Returns the name of a node that knows a run of the directory's node which these runs lack.
      */
-    Optional<String> witnessOfLaterRun(List<InCluster> answers, RunHistory runs) {
+    Optional<String> reporterOfStaleCopy(List<InCluster> answers, IncarnationHistory history) {
         return ofOwnCluster(answers).stream()
                 .filter(this::isListedBy)
                 .filter(answer ->
-                        answer.lastRun()
-                                .filter(last -> !runs.includes(last.incarnation(), last.name()))
+                        answer.lastIncarnation()
+                                .filter(last -> !history.includes(last.incarnation(), last.name()))
                                 .isPresent())
                 .map(InCluster::name)
                 .findFirst();
@@ -99,7 +101,7 @@ record StartRules(
     }
 
     private boolean isListedBy(InCluster answer) {
-        return node.isPresent() && answer.namesake().map(ClusterNode::node).equals(node);
+        return node.isPresent() && answer.listedNode().map(ClusterNode::node).equals(node);
     }
 
     private EntryConfig.Node self() {
@@ -122,7 +124,7 @@ record StartRules(
                                 membership.orElseThrow().cluster(),
                                 answers.getFirst().name(),
                                 answers.getFirst().cluster(),
-                                answers.getFirst().namesake().isPresent()
+                                answers.getFirst().listedNode().isPresent()
                                         ? "--disk-replaced"
                                         : "--join"));
     }
@@ -132,22 +134,22 @@ record StartRules(
                 .formatted(config.name(), at(original), config.directory());
     }
 
-    private String runningNamesake(ClusterNode namesake) {
+    private String nameOfRunningNode(ClusterNode listedNode) {
         return "node '%s' is running%s. A further node needs a name of its own and --join. To give '%s' a new disk, stop it first, then start with --disk-replaced"
-                .formatted(config.name(), at(namesake), config.name());
+                .formatted(config.name(), at(listedNode), config.name());
     }
 
     private static String at(ClusterNode running) {
         return running.rpc().isEmpty() ? "" : " at " + running.rpc();
     }
 
-    private Optional<String> stoppedNamesake(ClusterNode namesake) {
+    private Optional<String> nameOfStoppedNode(ClusterNode listedNode) {
         if (config.flags().diskReplaced() && isUnused) {
-            return namesake.zone().equals(self().zone())
+            return listedNode.zone().equals(self().zone())
                     ? Optional.empty()
-                    : Optional.of(otherZone(namesake, self().zone()));
+                    : Optional.of(otherZone(listedNode, self().zone()));
         }
-        if (config.flags().join() && !namesake.roles().hostReplicas()) {
+        if (config.flags().join() && !listedNode.roles().hostReplicas()) {
             return Optional.empty(); // The control plane gives such a name to a new directory.
         }
         return Optional.of(
@@ -164,7 +166,7 @@ record StartRules(
         if (!config.flags().join()) {
             return Optional.of(
                     membership.isPresent()
-                            ? takenOut(config.name())
+                            ? removedNode(config.name())
                             : "node '%s' belongs to a cluster that has no node '%s': correct the name, or add --join for a new node"
                                     .formatted(newest.name(), config.name()));
         }
@@ -180,7 +182,7 @@ record StartRules(
                                 self().zone()));
     }
 
-    static String takenOut(String name) {
+    static String removedNode(String name) {
         return "node '%s' was taken out of the cluster: start it with --join to add it again"
                 .formatted(name);
     }

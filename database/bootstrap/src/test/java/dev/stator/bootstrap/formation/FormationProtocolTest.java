@@ -32,7 +32,7 @@ class FormationProtocolTest {
         final SplittableRandom random;
         final Map<String, FormationProtocol> running = new LinkedHashMap<>();
         final Map<String, NodeId> identities = new LinkedHashMap<>();
-        final Map<String, Genesis> disks = new LinkedHashMap<>();
+        final Map<String, InitialCluster> disks = new LinkedHashMap<>();
         final List<Runnable> pending = new ArrayList<>();
         final List<Runnable> writes = new ArrayList<>();
         final List<String> refusals = new ArrayList<>();
@@ -72,21 +72,21 @@ class FormationProtocolTest {
             FormationProtocol.Port port =
                     new FormationProtocol.Port() {
                         @Override
-                        public void send(String to, Hello hello) {
+                        public void send(String to, Handshake hello) {
                             if (earlier.contains(to) && hello.encode()[0] > 2) {
                                 return;
                             }
-                            Hello carried = Hello.decode(hello.encode());
+                            Handshake carried = Handshake.decode(hello.encode());
                             pending.add(() -> {
                                 FormationProtocol target = running.get(to);
                                 if (target != null && random.nextInt(6) > 0) {
-                                    target.onHello(carried);
+                                    target.onHandshake(carried);
                                 }
                             });
                         }
 
                         @Override
-                        public void persist(Genesis genesis) {
+                        public void persist(InitialCluster genesis) {
                             writes.add(() -> persisted(name, id, genesis));
                         }
 
@@ -98,7 +98,7 @@ class FormationProtocolTest {
             running.put(
                     name,
                     new FormationProtocol(
-                            new FormationProtocol.Place(
+                            new FormationProtocol.Config(
                                     name,
                                     id,
                                     zones,
@@ -117,9 +117,9 @@ class FormationProtocolTest {
         }
 
         /** The write is lost where the node crashed meanwhile, or its disk was emptied. */
-        private void persisted(String name, NodeId id, Genesis genesis) {
+        private void persisted(String name, NodeId id, InitialCluster genesis) {
             if (id.equals(identities.get(name)) && random.nextInt(4) > 0) {
-                disks.put(name, Genesis.decode(genesis.encode()));
+                disks.put(name, InitialCluster.decode(genesis.encode()));
                 if (random.nextInt(4) > 0) {
                     receiver(name).onPersisted(genesis);
                 } else {
@@ -172,7 +172,7 @@ class FormationProtocolTest {
             for (int i = 0; i < 5_000 && nodes.disks.size() < 3; i++) {
                 nodes.step();
             }
-            Set<Genesis> first = new LinkedHashSet<>(nodes.disks.values());
+            Set<InitialCluster> first = new LinkedHashSet<>(nodes.disks.values());
             String victim = NAMES.get(nodes.random.nextInt(3));
             nodes.wipe(victim);
             nodes.refusals.clear();
@@ -237,11 +237,11 @@ class FormationProtocolTest {
                 .hasSize(3)
                 .allSatisfy(genesis ->
                         assertThat(genesis.members())
-                                .extracting(Genesis.Founder::roles)
+                                .extracting(InitialCluster.InitialNode::roles)
                                 .containsExactly(NodeRoles.ALL, storage, NodeRoles.ALL));
     }
 
-    private static Collection<Genesis> formed(Nodes nodes, Map<String, Integer> offers) {
+    private static Collection<InitialCluster> formed(Nodes nodes, Map<String, Integer> offers) {
         nodes.shards.putAll(offers);
         NAMES.forEach(nodes::start);
         for (int i = 0; i < 5_000 && nodes.disks.size() < 3; i++) {
@@ -259,7 +259,7 @@ class FormationProtocolTest {
             offers.put(smallest, 4);
             assertThat(formed(new Nodes(seed), offers))
                     .as("seed " + seed)
-                    .extracting(Genesis::shards)
+                    .extracting(InitialCluster::shards)
                     .containsOnly(4);
         }
     }
@@ -280,13 +280,13 @@ class FormationProtocolTest {
 
     @Test
     void aBeginningWithShardsHasTheseBytes() {
-        Genesis genesis = new Genesis(new UUID(0, 0), List.of(), 4);
+        InitialCluster genesis = new InitialCluster(new UUID(0, 0), List.of(), 4);
         byte[] bytes = HexFormat.of().parseHex("03" + "00".repeat(16) + "00" + "04");
         assertThat(genesis.encode()).isEqualTo(bytes);
-        assertThat(Genesis.decode(bytes)).isEqualTo(genesis);
+        assertThat(InitialCluster.decode(bytes)).isEqualTo(genesis);
         for (int wrong : List.of(0, 3, 32)) {
             bytes[bytes.length - 1] = (byte) wrong;
-            assertThatThrownBy(() -> Genesis.decode(bytes))
+            assertThatThrownBy(() -> InitialCluster.decode(bytes))
                     .hasMessageContaining("no number of shards");
         }
     }
@@ -310,15 +310,15 @@ class FormationProtocolTest {
 
     @Test
     void theSystemGroupBeginsInThreeZones() {
-        List<Genesis.Founder> members = new ArrayList<>();
+        List<InitialCluster.InitialNode> members = new ArrayList<>();
         for (String name : List.of("a1", "a2", "b1", "b2", "c1")) {
             NodeRole role = name.equals("a1") ? NodeRole.ROUTER : NodeRole.STORAGE;
             members.add(
-                    new Genesis.Founder(
+                    new InitialCluster.InitialNode(
                             name, name.substring(0, 1), new NodeId(0, 1), NodeRoles.of(role)));
         }
-        assertThat(FirstMembers.ordered(members))
-                .extracting(Genesis.Founder::name)
+        assertThat(InitialNodes.ordered(members))
+                .extracting(InitialCluster.InitialNode::name)
                 .containsExactly("a2", "b1", "c1", "a1", "b2");
     }
 }

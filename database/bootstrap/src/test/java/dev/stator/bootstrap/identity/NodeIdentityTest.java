@@ -23,18 +23,18 @@ class NodeIdentityTest {
     @Test
     void anEmptyDirectoryIsANewNodeOnceAndForAll() throws IOException {
         try (Disk disk = simulated.open()) {
-            NodeIdentity minted = NodeIdentity.openOrMint(disk, FIRST);
+            NodeIdentity minted = NodeIdentity.openOrCreate(disk, FIRST);
             assertThat(minted).isEqualTo(new NodeIdentity(FIRST, false));
         }
         simulated.crashLosingUnsynced();
         try (Disk disk = simulated.open()) {
-            NodeIdentity again = NodeIdentity.openOrMint(disk, SECOND);
+            NodeIdentity again = NodeIdentity.openOrCreate(disk, SECOND);
             assertThat(again).isEqualTo(new NodeIdentity(FIRST, false));
             again.markInitialized(disk);
         }
         simulated.crashLosingUnsynced();
         try (Disk disk = simulated.open()) {
-            assertThat(NodeIdentity.openOrMint(disk, SECOND))
+            assertThat(NodeIdentity.openOrCreate(disk, SECOND))
                     .isEqualTo(new NodeIdentity(FIRST, true));
         }
     }
@@ -42,13 +42,13 @@ class NodeIdentityTest {
     @Test
     void everyLevelOfThisVersionIsReadAgainAndNoHigherOne() throws IOException {
         Disk disk = simulated.open();
-        NodeIdentity minted = NodeIdentity.openOrMint(disk, FIRST);
+        NodeIdentity minted = NodeIdentity.openOrCreate(disk, FIRST);
         for (int level = FeatureLevel.FIRST; level <= FeatureLevel.HIGHEST; level++) {
             minted.raise(disk, level);
-            assertThat(NodeIdentity.openOrMint(disk, SECOND).level()).isEqualTo(level);
+            assertThat(NodeIdentity.openOrCreate(disk, SECOND).level()).isEqualTo(level);
         }
         minted.raise(disk, FeatureLevel.HIGHEST + 1);
-        assertThatThrownBy(() -> NodeIdentity.openOrMint(disk, SECOND))
+        assertThatThrownBy(() -> NodeIdentity.openOrCreate(disk, SECOND))
                 .isInstanceOf(OtherFormatException.class);
     }
 
@@ -56,7 +56,7 @@ class NodeIdentityTest {
     void filesWithoutAnIdentityAreRefused() throws IOException {
         Disk disk = simulated.open();
         disk.subdirectory("wal");
-        assertThatThrownBy(() -> NodeIdentity.openOrMint(disk, FIRST))
+        assertThatThrownBy(() -> NodeIdentity.openOrCreate(disk, FIRST))
                 .isInstanceOf(MissingIdentityException.class)
                 .hasMessageContaining("[wal]")
                 .hasMessageContaining("no node identity");
@@ -65,9 +65,9 @@ class NodeIdentityTest {
     @Test
     void aDamagedIdentityIsRefused() throws IOException {
         Disk disk = simulated.open();
-        NodeIdentity.openOrMint(disk, FIRST);
+        NodeIdentity.openOrCreate(disk, FIRST);
         simulated.flipBit("identity", 200);
-        assertThatThrownBy(() -> NodeIdentity.openOrMint(disk, SECOND))
+        assertThatThrownBy(() -> NodeIdentity.openOrCreate(disk, SECOND))
                 .isInstanceOf(DamagedFileException.class);
     }
 
@@ -77,10 +77,10 @@ class NodeIdentityTest {
             SimulatedDisk some = new SimulatedDisk();
             Disk disk = some.open();
             some.arm(seed % 2 == 0 ? SimulatedDisk.Fault.SYNC : SimulatedDisk.Fault.DIRECTORY_SYNC);
-            assertThatThrownBy(() -> NodeIdentity.openOrMint(disk, FIRST))
+            assertThatThrownBy(() -> NodeIdentity.openOrCreate(disk, FIRST))
                     .isInstanceOf(IOException.class);
             some.crash(new SplittableRandom(seed));
-            assertThat(NodeIdentity.openOrMint(some.open(), SECOND).id())
+            assertThat(NodeIdentity.openOrCreate(some.open(), SECOND).id())
                     .as("seed %d", seed)
                     .isIn(FIRST, SECOND);
         }
@@ -91,18 +91,18 @@ class NodeIdentityTest {
         Disk disk = simulated.open();
 
         NodeIdentity marked =
-                NodeIdentity.openOrMint(disk, FIRST).raise(disk, 2).markInitialized(disk);
-        assertThat(NodeIdentity.openOrMint(disk, SECOND))
+                NodeIdentity.openOrCreate(disk, FIRST).raise(disk, 2).markInitialized(disk);
+        assertThat(NodeIdentity.openOrCreate(disk, SECOND))
                 .isEqualTo(new NodeIdentity(FIRST, true, 2));
 
         marked.raise(disk, 3);
-        assertThat(NodeIdentity.openOrMint(disk, SECOND))
+        assertThat(NodeIdentity.openOrCreate(disk, SECOND))
                 .isEqualTo(new NodeIdentity(FIRST, true, 3));
     }
 
     @Test
     void aReplacementHasTheIdentityOfTheLostDiskOnlyWithAllElse() throws IOException {
-        RunHistory lastRun = new RunHistory(7, List.of(70L));
+        IncarnationHistory lastRun = new IncarnationHistory(7, List.of(70L));
         for (int syncs = 0; syncs < 3; syncs++) {
             SimulatedDisk some = new SimulatedDisk();
             some.armAfter(SimulatedDisk.Fault.SYNC, syncs);
@@ -117,8 +117,8 @@ class NodeIdentityTest {
             Replacement.prepare(disk, FIRST, lastRun, 50);
 
             assertThat(Replacement.lastGroupLost(disk)).hasValue(50);
-            assertThat(RunHistory.plan(disk, false, 80))
-                    .isEqualTo(new RunHistory(8, List.of(70L, 80L)));
+            assertThat(IncarnationHistory.plan(disk, false, 80))
+                    .isEqualTo(new IncarnationHistory(8, List.of(70L, 80L)));
         }
     }
 }

@@ -3,13 +3,13 @@ package dev.stator.bootstrap.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.bootstrap.formation.DiskQuestion;
-import dev.stator.bootstrap.formation.DiskQuestion.Tell;
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.formation.JoinMessage;
-import dev.stator.bootstrap.formation.JoinMessage.Welcome;
+import dev.stator.bootstrap.formation.JoinMessage.JoinAccepted;
+import dev.stator.bootstrap.formation.ReplacementMessage;
+import dev.stator.bootstrap.formation.ReplacementMessage.MemberInfo;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
@@ -39,10 +39,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskReplacementTest {
     private static final NodeId LOST = new NodeId(0, 1);
-    private static final Optional<RunHistory> THIRD_RUN =
-            Optional.of(new RunHistory(3, List.of(13L)));
-    private static final Genesis GENESIS =
-            new Genesis(new UUID(0, 9), List.of(new Genesis.Founder("a", "a", LOST)), 1);
+    private static final Optional<IncarnationHistory> THIRD_RUN =
+            Optional.of(new IncarnationHistory(3, List.of(13L)));
+    private static final InitialCluster GENESIS =
+            new InitialCluster(
+                    new UUID(0, 9), List.of(new InitialCluster.InitialNode("a", "a", LOST)), 1);
 
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -51,7 +52,7 @@ class DiskReplacementTest {
 
     /** Other nodes that answer at once. Time passes only when nothing else is left to do. */
     private static final class ScriptedPeers implements EntryPort {
-        private record Timer(long atNanos, Step step) {}
+        private record Timer(long atNanos, Continuation step) {}
 
         final Map<String, UnaryOperator<byte[]>> answers = new HashMap<>();
         final Inbox inbox = new Inbox(this);
@@ -72,7 +73,7 @@ class DiskReplacementTest {
         }
 
         @Override
-        public void after(long nanos, Step step) {
+        public void after(long nanos, Continuation step) {
             timers.add(new Timer(nowNanos + nanos, step));
         }
 
@@ -87,7 +88,7 @@ class DiskReplacementTest {
         }
 
         @Override
-        public void ask(String name, String address, byte[] question, Next<Reply> then) {
+        public void ask(String name, String address, byte[] question, Callback<Reply> then) {
             throw new AssertionError("the test's check sends no inquiry");
         }
 
@@ -98,28 +99,29 @@ class DiskReplacementTest {
     }
 
     /** Node a has an empty directory; each answer is that of another node. */
-    private void replace(Tell... answers) throws IOException {
+    private void replace(MemberInfo... answers) throws IOException {
         List<String> names = new ArrayList<>(List.of("a"));
-        for (Tell answer : answers) {
+        for (MemberInfo answer : answers) {
             names.add(answer.name());
             peers.answers.put(answer.name(), _ -> answer.encode());
         }
         run(names, new EntryConfig.Flags(false, false, true));
     }
 
-    private Optional<Welcome> run(List<String> names, EntryConfig.Flags flags) throws IOException {
+    private Optional<JoinAccepted> run(List<String> names, EntryConfig.Flags flags)
+            throws IOException {
         List<EntryConfig.Node> nodes =
                 names.stream()
                         .map(name -> new EntryConfig.Node(name, name, name, NodeRoles.ALL, ""))
                         .toList();
         EntryConfig config = new EntryConfig(nodes.getFirst(), nodes, "data", flags);
-        List<Optional<Welcome>> result = new ArrayList<>();
+        List<Optional<JoinAccepted>> result = new ArrayList<>();
         new DiskReplacement(
                         config,
                         new IdentityFiles(disk),
                         peers,
                         peers.inbox,
-                        then -> then.accept(Standing.UNCHECKED))
+                        then -> then.accept(StartCheckResult.UNCHECKED))
                 .run(result::add);
         while (result.isEmpty()) {
             peers.runNext();
@@ -127,18 +129,19 @@ class DiskReplacementTest {
         return result.getFirst();
     }
 
-    private IdentityFiles.Run nextRun() throws IOException {
-        return new IdentityFiles(disk).planRun(new UUID(7, 7), 1);
+    private IdentityFiles.PlannedStart nextRun() throws IOException {
+        return new IdentityFiles(disk).planStart(new UUID(7, 7), 1);
     }
 
     @Test
     void theLatestRunAndTheLastGroupThatAnyNodeKnowsCount() throws Exception {
         replace(
-                new Tell("b", LOST, Optional.of(new RunHistory(2, List.of(12L))), 50, 2),
-                new Tell("c", LOST, THIRD_RUN, 40, 2));
+                new MemberInfo(
+                        "b", LOST, Optional.of(new IncarnationHistory(2, List.of(12L))), 50, 2),
+                new MemberInfo("c", LOST, THIRD_RUN, 40, 2));
 
         assertThat(nextRun().identity().nodeId()).isEqualTo(LOST);
-        assertThat(nextRun().runs().incarnation()).isEqualTo(4);
+        assertThat(nextRun().incarnations().incarnation()).isEqualTo(4);
         assertThat(Replacement.lastGroupLost(disk)).hasValue(50);
     }
 
@@ -146,12 +149,12 @@ class DiskReplacementTest {
      * Answers as a node of a cluster whose nodes can change. The control plane returns the given
      * list.
      */
-    private void answer(Tell tell, Supplier<NodeList> list) {
+    private void answer(MemberInfo tell, Supplier<NodeList> list) {
         peers.answers.put(
                 tell.name(),
                 question ->
                         JoinMessage.decode(question).isPresent()
-                                ? new Welcome(tell.name(), GENESIS, list.get()).encode()
+                                ? new JoinAccepted(tell.name(), GENESIS, list.get()).encode()
                                 : tell.encode());
     }
 
@@ -165,12 +168,13 @@ class DiskReplacementTest {
                         .toList());
     }
 
-    private Optional<Welcome> replaceWithFileOf(String... names) throws IOException {
+    private Optional<JoinAccepted> replaceWithFileOf(String... names) throws IOException {
         return run(List.of(names), new EntryConfig.Flags(true, false, true));
     }
 
-    private static Tell tell(String name, Optional<RunHistory> lastRun, long lastGroup) {
-        return new Tell(name, LOST, lastRun, lastGroup, FeatureLevel.NODES_JOIN);
+    private static MemberInfo tell(
+            String name, Optional<IncarnationHistory> lastRun, long lastGroup) {
+        return new MemberInfo(name, LOST, lastRun, lastGroup, FeatureLevel.NODES_JOIN);
     }
 
     @Test
@@ -179,9 +183,11 @@ class DiskReplacementTest {
         answer(tell("b", Optional.empty(), 40), list);
         answer(tell("c", THIRD_RUN, 50), list);
 
-        assertThat(replaceWithFileOf("a", "b", "gone")).map(Welcome::nodes).hasValue(list.get());
+        assertThat(replaceWithFileOf("a", "b", "gone"))
+                .map(JoinAccepted::nodes)
+                .hasValue(list.get());
 
-        assertThat(nextRun().runs().incarnation()).isEqualTo(4);
+        assertThat(nextRun().incarnations().incarnation()).isEqualTo(4);
         assertThat(Replacement.lastGroupLost(disk)).hasValue(50);
     }
 
@@ -194,7 +200,7 @@ class DiskReplacementTest {
                     NodeList list = listOf(5, "a", "b", "dead");
                     return asked.getAndIncrement() == 0
                             ? list
-                            : list.with(list.nodes().getLast().leaving(true));
+                            : list.with(list.nodes().getLast().withDraining(true));
                 });
 
         assertThat(replaceWithFileOf("a", "b"))
@@ -209,9 +215,9 @@ class DiskReplacementTest {
         peers.answers.put(
                 "late",
                 _ -> {
-                    DiskQuestion answer =
+                    ReplacementMessage answer =
                             asked.getAndIncrement() < 2
-                                    ? new DiskQuestion.Stranger("late")
+                                    ? new ReplacementMessage.Unlisted("late")
                                     : tell("late", Optional.empty(), 1);
                     return answer.encode();
                 });
@@ -223,7 +229,7 @@ class DiskReplacementTest {
 
     @Test
     void twoNodesThatHaveLostTheirDisksDoNotWaitForEachOther() throws Exception {
-        peers.answers.put("c", _ -> new DiskQuestion.Ask("c", "").encode());
+        peers.answers.put("c", _ -> new ReplacementMessage.Request("c", "").encode());
         answer(tell("b", Optional.empty(), 7), () -> listOf(5, "a", "b", "c"));
 
         assertThat(replaceWithFileOf("a", "b")).isPresent();
@@ -234,9 +240,9 @@ class DiskReplacementTest {
 
     @Test
     void nodesThatDisagreeOnWhoItWasFillNothing() throws IOException {
-        Tell other = new Tell("c", new NodeId(0, 2), THIRD_RUN, 1, 2);
+        MemberInfo other = new MemberInfo("c", new NodeId(0, 2), THIRD_RUN, 1, 2);
 
-        assertThatThrownBy(() -> replace(new Tell("b", LOST, THIRD_RUN, 1, 2), other))
+        assertThatThrownBy(() -> replace(new MemberInfo("b", LOST, THIRD_RUN, 1, 2), other))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("different clusters");
         assertThat(disk.list()).isEmpty();

@@ -2,7 +2,7 @@ package dev.stator.bootstrap.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.replication.NodeId;
@@ -17,23 +17,23 @@ import org.junit.jupiter.api.Test;
 class KnownNodesTest {
     @Test
     void onlyALaterListIsTakenAndItOutlastsARestart() throws IOException {
-        Genesis genesis =
-                new Genesis(
+        InitialCluster genesis =
+                new InitialCluster(
                         new UUID(1, 2),
-                        List.of(new Genesis.Founder("a", "a", new NodeId(0, 1))),
+                        List.of(new InitialCluster.InitialNode("a", "a", new NodeId(0, 1))),
                         1);
         Disk disk = new MemoryDisk();
         KnownNodes nodes = KnownNodes.open(disk, genesis);
-        NodeList first = nodes.present();
+        NodeList first = nodes.current();
         NodeList second = first.adding(new ClusterNode(new NodeId(0, 2), "b"));
         List<NodeList> told = new ArrayList<>();
-        nodes.follow(told::add);
+        nodes.subscribe(told::add);
 
-        nodes.take(second);
-        nodes.take(first);
+        nodes.update(second);
+        nodes.update(first);
 
         assertThat(told).containsExactly(first, second);
-        assertThat(nodes.present()).isEqualTo(second);
-        assertThat(KnownNodes.open(disk, genesis).present()).isEqualTo(second);
+        assertThat(nodes.current()).isEqualTo(second);
+        assertThat(KnownNodes.open(disk, genesis).current()).isEqualTo(second);
     }
 }

@@ -19,7 +19,7 @@ final class FencedItem {
     private final ConsumerTable table;
     private final ItemKey key;
     private final FencedCheckpoint checkpoint;
-    private final Retries retries;
+    private final RetryBackoff retries;
     private boolean isReading;
 
     /**
@@ -29,7 +29,7 @@ final class FencedItem {
         this.table = context.table;
         this.key = key;
         checkpoint = new FencedCheckpoint(table, key, LAYOUT, holder);
-        retries = new Retries(context.port);
+        retries = new RetryBackoff(context.port);
     }
 
     boolean isLost() {

@@ -8,9 +8,9 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.globaltables.LinkState;
 import dev.stator.protocol.globaltables.LinkState.Kind;
-import dev.stator.protocol.globaltables.PeerAnswer;
+import dev.stator.protocol.globaltables.RemoteAnswer;
 import dev.stator.protocol.globaltables.ReplicaProgress;
-import dev.stator.protocol.globaltables.ReplicaProgress.ToPeer;
+import dev.stator.protocol.globaltables.ReplicaProgress.ToRemote;
 import dev.stator.protocol.messages.DerivedCodec;
 import dev.stator.replication.Invariants;
 import dev.stator.router.operations.globaltables.ProgressStore;
@@ -47,8 +47,8 @@ final class Link {
     /** Cursors that have passed no write of this region are saved less often. */
     private static final long IDLE_SAVE_MILLIS = 60_000;
 
-    final PeerWatch peer;
-    final Introduction introduction;
+    final RemoteReplica remote;
+    final TermHandshake handshake;
 
     private final LocalReplica replica;
     private final FencedItem item;
@@ -57,10 +57,10 @@ final class Link {
     private LinkState state;
 
     private LinkState saved;
-    private Findings findings;
-    private @Nullable Sender sender;
+    private VerificationFindings findings;
+    private @Nullable StreamSender sender;
     private @Nullable Pass pass;
-    private Mark arrived;
+    private StreamWatermark arrived;
 
     /** The time of a mark that was set before the clock went back. */
     private long outdatedMillis;
@@ -69,15 +69,15 @@ final class Link {
     private boolean isLoaded;
     private boolean hasSentSinceSave;
 
-    Link(LocalReplica replica, PeerWatch peer, String holder) {
+    Link(LocalReplica replica, RemoteReplica remote, String holder) {
         this.replica = replica;
-        this.peer = peer;
-        introduction = new Introduction(replica, peer);
+        this.remote = remote;
+        handshake = new TermHandshake(replica, remote);
         item =
                 new FencedItem(
-                        replica.context, ProgressStore.linkKey(replica.id, peer.id()), holder);
-        ToPeer known = replica.saved.toPeer(peer.id()).orElse(ToPeer.of(peer.id()));
-        arrived = new Mark(0, known.arrivedUpToMillis(), known.arrivedUpToSaves());
+                        replica.context, ProgressStore.linkKey(replica.id, remote.id()), holder);
+        ToRemote known = replica.saved.toRemote(remote.id()).orElse(ToRemote.of(remote.id()));
+        arrived = new StreamWatermark(0, known.arrivedUpToMillis(), known.arrivedUpToSaves());
         state =
                 new LinkState(
                         Bytes.EMPTY,
@@ -89,14 +89,14 @@ final class Link {
                         Optional.empty(),
                         List.of());
         saved = state;
-        findings = new Findings(replica, peer.region, List.of(), known.findings());
+        findings = new VerificationFindings(replica, remote.region, List.of(), known.findings());
         savedNanos = replica.context.longAgoNanos();
     }
 
     /** Stops, with a last save. */
     void close() {
         if (isLoaded && item.maySave()) {
-            save(compose());
+            save(currentState());
         }
         isLoaded = false;
         stopSending();
@@ -111,7 +111,7 @@ final class Link {
         return saved;
     }
 
-    ToPeer progress() {
+    ToRemote progress() {
         return saved.progress()
                 .withArrivedUpToMillis(arrived.wallMillis())
                 .withArrivedUpToSaves(arrived.saves());
@@ -129,7 +129,7 @@ final class Link {
     /** Returns whether only new writes and the passing of time can give it work. */
     boolean isIdle() {
         return phase() == State.ACTIVE
-                && (peer.isAdmitted() || !peer.answers() || introduction.isDuplicate())
+                && (remote.isAdmitted() || !remote.isReachable() || handshake.isDuplicate())
                 && state.pass().isEmpty()
                 && !isBusy()
                 && !hasSentSinceSave
@@ -150,7 +150,7 @@ final class Link {
 
     Optional<String> cause() {
         return item.cause()
-                .or(() -> Optional.ofNullable(sender).flatMap(Sender::cause))
+                .or(() -> Optional.ofNullable(sender).flatMap(StreamSender::cause))
                 .or(() -> Optional.ofNullable(pass).flatMap(Pass::cause));
     }
 
@@ -167,7 +167,7 @@ final class Link {
     }
 
     private boolean isCatchingUp() {
-        return state.pass().filter(order -> !order.kind().verifies()).isPresent();
+        return state.pass().filter(scheduled -> !scheduled.kind().verifies()).isPresent();
     }
 
     void tick(boolean isUrgent) {
@@ -176,13 +176,15 @@ final class Link {
             return;
         }
         if (state.epoch() != replica.saved.epoch()) {
-            orderCatchUp();
+            scheduleCatchUp();
         }
         // New cursors must wait for all partitions. Saved ones go on, also if one is down.
         if (sender == null && (replica.round().isPresent() || state.cursors().size() > 0)) {
-            sender = new Sender(replica, peer, decode(state.cursors()), this::round, this::skip);
+            sender =
+                    new StreamSender(
+                            replica, remote, decode(state.cursors()), this::round, this::skip);
         }
-        Sender running = sender;
+        StreamSender running = sender;
         if (running != null) {
             running.tick(isUrgent);
             hasSentSinceSave |= running.isBusy();
@@ -201,20 +203,21 @@ final class Link {
         state = found.orElse(state.withProgress(state.progress().withIsSeeded(false)));
         saved = state;
         findings =
-                new Findings(replica, peer.region, state.findings(), state.progress().findings());
+                new VerificationFindings(
+                        replica, remote.region, state.findings(), state.progress().findings());
         isLoaded = true;
         if (state.cursors().size() == 0) {
-            orderCatchUp();
+            scheduleCatchUp();
         }
     }
 
     private void skip() {
         replica.warn(
                 "the stream no longer has all writes for region %s; a pass catches it up"
-                        .formatted(peer.region));
+                        .formatted(remote.region));
         stopSending();
         state = state.withCursors(Bytes.EMPTY);
-        orderCatchUp();
+        scheduleCatchUp();
     }
 
     private void stopSending() {
@@ -232,36 +235,39 @@ final class Link {
         }
     }
 
-    private void orderCatchUp() {
+    private void scheduleCatchUp() {
         state = state.withEpoch(replica.saved.epoch()).withCompleted(Optional.empty());
-        order(state.progress().isSeeded() ? Kind.CATCH_UP : Kind.SEEDING);
+        schedulePass(state.progress().isSeeded() ? Kind.CATCH_UP : Kind.SEEDING);
     }
 
     /** Replaces the pass by one that begins with the first key. */
-    private void order(Kind kind) {
+    private void schedulePass(Kind kind) {
         closePass();
-        LinkState.Pass order =
+        LinkState.Pass scheduled =
                 new LinkState.Pass(kind, Optional.empty(), new TreeMap<>(), Pass.rangesOf(kind));
-        state = state.withPass(Optional.of(order));
+        state = state.withPass(Optional.of(scheduled));
     }
 
-    private void tickPass(Sender running) {
+    private void tickPass(StreamSender running) {
         Optional<Kind> kind = state.pass().map(LinkState.Pass::kind);
         if (kind.orElse(Kind.DAILY) == Kind.DAILY && hasOpenRequest()) {
-            order(Kind.REQUESTED);
+            schedulePass(Kind.REQUESTED);
         } else if (kind.isEmpty() && isDailyPassDue()) {
-            order(Kind.DAILY);
+            schedulePass(Kind.DAILY);
         }
         if (pass == null
                 && state.pass().isPresent()
                 && running.isChecked()
-                && peer.isReady()
+                && remote.isReady()
                 && replica.round().isPresent()) {
-            LinkState.Pass order = state.pass().get();
-            if (order.round().isEmpty()) {
-                order = order.withRound(replica.round()).withRequests(replica.requests());
+            LinkState.Pass scheduled = state.pass().get();
+            if (scheduled.round().isEmpty()) {
+                scheduled = scheduled.withRound(replica.round()).withRequests(replica.requests());
             }
-            pass = new Pass(new Comparison.Scope(replica, peer, running, findings), order);
+            pass =
+                    new Pass(
+                            new PageComparison.Scope(replica, remote, running, findings),
+                            scheduled);
         }
         if (pass != null && pass.isDone()) {
             finish(pass.checkpoint());
@@ -283,7 +289,7 @@ final class Link {
     private boolean isDailyPassDue() {
         long roundMillis = replica.context.roundMillis;
         if (replica.round().isPresent() && !replica.round().equals(state.completed())) {
-            long share = Integer.toUnsignedLong((replica.id + peer.id()).hashCode() * 0x9E3779B9);
+            long share = Integer.toUnsignedLong((replica.id + remote.id()).hashCode() * 0x9E3779B9);
             long dueMillis = (roundMillis / 2 * (share >>> 16)) >>> 16;
             return replica.roundAgeMillis() >= dueMillis || replica.isBehind();
         }
@@ -300,7 +306,7 @@ final class Link {
                 done.left());
         closePass();
         ReplicaProgress.Round round = done.round().orElseThrow();
-        ToPeer progress = state.progress().withIsSeeded(true).withEpoch(round.epoch());
+        ToRemote progress = state.progress().withIsSeeded(true).withEpoch(round.epoch());
         if (done.kind().verifies()) {
             progress = progress.withVerified(done.requests());
             Instant now = Instant.ofEpochMilli(replica.context.port.wallMillis());
@@ -311,11 +317,11 @@ final class Link {
 
     /** The peer may have lost what it had acknowledged. */
     void withdrawArrival() {
-        arrived = Mark.NONE;
+        arrived = StreamWatermark.NONE;
     }
 
     private void noteArrival() {
-        if (peer.description().orElse(null) instanceof PeerAnswer.Missing) {
+        if (remote.description().orElse(null) instanceof RemoteAnswer.Missing) {
             withdrawArrival();
         } else if (sender != null
                 && state.epoch() == replica.epoch
@@ -325,7 +331,7 @@ final class Link {
                 && !isCatchingUp()) {
             arrived = sender.passed();
         }
-        if (Mark.isInFuture(arrived.wallMillis(), replica.context.port.wallMillis())) {
+        if (StreamWatermark.isInFuture(arrived.wallMillis(), replica.context.port.wallMillis())) {
             outdatedMillis = arrived.wallMillis();
             withdrawArrival();
         }
@@ -340,14 +346,14 @@ final class Link {
                         || !state.completed().equals(saved.completed())
                         || !state.verified().equals(saved.verified())
                         || !findings.isSaved(findings.count());
-        boolean hasNews = hasSentSinceSave || pass != null || item.isInDoubt();
-        boolean isDue = sinceMillis >= (hasNews ? SAVE_MILLIS : IDLE_SAVE_MILLIS);
+        boolean hasChanges = hasSentSinceSave || pass != null || item.isInDoubt();
+        boolean isDue = sinceMillis >= (hasChanges ? SAVE_MILLIS : IDLE_SAVE_MILLIS);
         if (item.maySave() && (isAwaited || isDue)) {
-            save(compose());
+            save(currentState());
         }
     }
 
-    private LinkState compose() {
+    private LinkState currentState() {
         return state.withCursors(sender == null ? state.cursors() : encode(sender.cursors()))
                 .withPass(pass == null ? state.pass() : Optional.of(pass.checkpoint()))
                 .withProgress(state.progress().withFindings(findings.count()))
@@ -359,7 +365,7 @@ final class Link {
                 next.cursors().size() > 0
                         || next.pass().filter(it -> !it.kind().verifies()).isPresent(),
                 "without cursors, a pass must catch the peer up",
-                peer.region,
+                remote.region,
                 next.pass());
         savedNanos = replica.context.port.nowNanos();
         hasSentSinceSave = false;

@@ -18,13 +18,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What a term knows of its table. {@link TableRun} changes it, and the links read it. */
+/** What a term knows of its table. {@link TableReplication} changes it, and the links read it. */
 final class LocalReplica {
     final ReplicatorContext context;
     final String id;
 
     /** By the ids of their replicas. */
-    final SortedMap<String, PeerWatch> peers = new TreeMap<>();
+    final SortedMap<String, RemoteReplica> remotes = new TreeMap<>();
 
     GlobalTableState listed;
 
@@ -74,7 +74,7 @@ final class LocalReplica {
     /** Returns whether a peer has begun the next round. */
     boolean isBehind() {
         Optional<Long> next = Optional.of(global().round() + 1);
-        return peers.values().stream().anyMatch(peer -> peer.round().equals(next));
+        return remotes.values().stream().anyMatch(remote -> remote.round().equals(next));
     }
 
     long roundAgeMillis() {
@@ -85,7 +85,7 @@ final class LocalReplica {
     SequencedMap<String, Long> requests() {
         SequencedMap<String, Long> all = new TreeMap<>();
         all.put(id, request);
-        peers.forEach((peerId, peer) -> all.put(peerId, peer.heard().request()));
+        remotes.forEach((remoteId, remote) -> all.put(remoteId, remote.progress().request()));
         all.values().removeIf(number -> number == 0);
         return all;
     }

@@ -15,8 +15,8 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.GlobalTableState;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaChange;
 import dev.stator.protocol.globaltables.ReplicaProgress;
 import dev.stator.router.operations.context.Peers;
@@ -57,10 +57,10 @@ public final class Membership {
     static final long CONTRADICTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ConsumerPort port;
-    private final Peers peers;
+    private final Peers remoteRegions;
 
     /** The peers that know that this replica has left. */
-    private final Set<String> toldOfLeaving = new TreeSet<>();
+    private final Set<String> notifiedOfLeaving = new TreeSet<>();
 
     /** The peers for which a call is open. An unreachable one must not hold up other steps. */
     private final Set<String> called = new TreeSet<>();
@@ -77,69 +77,72 @@ public final class Membership {
     private boolean isDuplicate;
     private String lastWarning = "";
 
-    public Membership(ConsumerPort port, Peers peers) {
+    public Membership(ConsumerPort port, Peers remoteRegions) {
         this.port = port;
-        this.peers = peers;
+        this.remoteRegions = remoteRegions;
     }
 
     /** Takes whether a peer knows another cluster as this region. */
-    void setDuplicate(boolean is) {
-        isDuplicate = is;
+    void setDuplicate(boolean value) {
+        isDuplicate = value;
     }
 
     /**
      * Begins what is due, and returns at once.
      *
-     * @param told the last answer of each peer, by the id of its replica
+     * @param descriptions the last answer of each peer, by the id of its replica
      */
     public void step(
-            GlobalTableState state, ReplicaProgress own, Map<String, PeerAnswer.Description> told) {
+            GlobalTableState state,
+            ReplicaProgress own,
+            Map<String, RemoteAnswer.Description> descriptions) {
         TableDescriptor table = state.table();
         GlobalTable global = globalOf(table);
         boolean isReady = state.isDefined() && table.status() == TableStatus.ACTIVE;
-        List<ReplicaChange> changes = fromPeers(table, told);
+        List<ReplicaChange> changes = changesFromRemotes(table, descriptions);
         ReplicaChange end = new ReplicaChange.Remove(global.own().id());
         Optional<Replica> remover =
-                global.peers().stream()
-                        .filter(peer -> told.get(peer.id()) instanceof PeerAnswer.Removed)
+                global.remotes().stream()
+                        .filter(remote ->
+                                descriptions.get(remote.id()) instanceof RemoteAnswer.Removed)
                         .findFirst();
         boolean wasRemoved =
                 remover.isPresent()
                         || changes.stream().anyMatch(ReplicaChange.FollowRemoval.class::isInstance);
-        if (global.own().status().isLeaving() && !(wasRemoved && mustMarkHandover(table))) {
-            if (table.status() == TableStatus.ACTIVE && leave(table, own, told)) {
+        if (global.own().status().isLeaving() && !(wasRemoved && mustRecordHandover(table))) {
+            if (table.status() == TableStatus.ACTIVE && leave(table, own, descriptions)) {
                 changes.addFirst(end);
             }
         } else if (remover.isPresent()) {
             changes.add(removal(global.own().id(), remover.get()));
-        } else if (isReady && isSeeded(global, own, told)) {
-            changes.add(new ReplicaChange.Mark(global.own().id(), Status.ACTIVE));
+        } else if (isReady && isSeeded(global, own, descriptions)) {
+            changes.add(new ReplicaChange.SetStatus(global.own().id(), Status.ACTIVE));
         }
         if (port.featureLevel() >= FeatureLevel.FAILBACK) {
-            changes.addAll(notes(global, told));
+            changes.addAll(observations(global, descriptions));
         }
         changes.stream()
                 .filter(change -> hasEffect(table, change))
                 .findFirst()
-                .ifPresent(change -> make(table, change));
+                .ifPresent(change -> submit(table, change));
         if (isReady && global.decides()) {
-            createMissing(table, told);
+            createMissing(table, descriptions);
         }
     }
 
-    private ReplicaChange removal(String id, Replica toldBy) {
+    private ReplicaChange removal(String id, Replica reportedBy) {
         return port.featureLevel() < FeatureLevel.FAILBACK
                 ? new ReplicaChange.Remove(id)
-                : new ReplicaChange.FollowRemoval(id, toldBy.region());
+                : new ReplicaChange.FollowRemoval(id, reportedBy.region());
     }
 
     /** Returns what descriptions are to say of the replicas. Silence changes nothing. */
-    private List<ReplicaChange> notes(
-            GlobalTable global, Map<String, PeerAnswer.Description> told) {
-        List<ReplicaChange> notes = new ArrayList<>();
+    private List<ReplicaChange> observations(
+            GlobalTable global, Map<String, RemoteAnswer.Description> descriptions) {
+        List<ReplicaChange> observations = new ArrayList<>();
         boolean isRefused = isDuplicate;
-        for (Replica peer : global.peers()) {
-            Optional<TableDescriptor> table = tableOf(peer, told);
+        for (Replica remote : global.remotes()) {
+            Optional<TableDescriptor> table = tableOf(remote, descriptions);
             if (table.isPresent()) {
                 GlobalTable theirs = globalOf(table.get());
                 // A replica that is still UPDATING has begun the last change at most.
@@ -151,57 +154,58 @@ public final class Membership {
                                                 ? theirs.generation()
                                                 : Math.min(
                                                         theirs.generation(),
-                                                        peer.reachedGeneration()),
+                                                        remote.reachedGeneration()),
                                         1);
-                notes.add(
-                        new ReplicaChange.Note(
-                                peer.id(),
+                observations.add(
+                        new ReplicaChange.RecordObservation(
+                                remote.id(),
                                 reached,
                                 theirs.isRefusedBy(global) ? Fault.REFUSED : Fault.NONE));
                 isRefused |= global.isRefusedBy(theirs);
-            } else if (told.get(peer.id()) instanceof PeerAnswer.Missing
-                    && peer.status() == Status.ACTIVE) {
-                notes.add(
-                        new ReplicaChange.Note(peer.id(), peer.reachedGeneration(), Fault.MISSING));
+            } else if (descriptions.get(remote.id()) instanceof RemoteAnswer.Missing
+                    && remote.status() == Status.ACTIVE) {
+                observations.add(
+                        new ReplicaChange.RecordObservation(
+                                remote.id(), remote.reachedGeneration(), Fault.MISSING));
             }
         }
-        if (isRefused || told.size() == global.peers().size()) {
-            notes.add(
-                    new ReplicaChange.Note(
+        if (isRefused || descriptions.size() == global.remotes().size()) {
+            observations.add(
+                    new ReplicaChange.RecordObservation(
                             global.own().id(), 0, isRefused ? Fault.REFUSED : Fault.NONE));
         }
-        return notes;
+        return observations;
     }
 
     /** Returns what the peers' descriptions may call for. Removals come first. */
-    private List<ReplicaChange> fromPeers(
-            TableDescriptor table, Map<String, PeerAnswer.Description> told) {
+    private List<ReplicaChange> changesFromRemotes(
+            TableDescriptor table, Map<String, RemoteAnswer.Description> descriptions) {
         List<ReplicaChange> changes = new ArrayList<>();
-        List<ReplicaChange> marks = new ArrayList<>();
+        List<ReplicaChange> statusChanges = new ArrayList<>();
         List<TableDescriptor> sources = new ArrayList<>();
-        for (Replica peer : globalOf(table).peers()) {
-            if (told.get(peer.id()) instanceof PeerAnswer.Left) {
+        for (Replica remote : globalOf(table).remotes()) {
+            if (descriptions.get(remote.id()) instanceof RemoteAnswer.Left) {
                 // A replica that leaves by itself says so first, so an operator has removed this
                 // one.
                 boolean isExpected =
-                        peer.status().isLeaving()
+                        remote.status().isLeaving()
                                 || (globalOf(table).own().status().isLeaving()
-                                        && !mustMarkHandover(table));
+                                        && !mustRecordHandover(table));
                 changes.add(
                         isExpected
-                                ? new ReplicaChange.Remove(peer.id())
-                                : removal(peer.id(), peer));
+                                ? new ReplicaChange.Remove(remote.id())
+                                : removal(remote.id(), remote));
             }
-            tableOf(peer, told)
+            tableOf(remote, descriptions)
                     .ifPresent(theirs -> {
                         changes.add(new ReplicaChange.Learn(theirs));
-                        mark(peer, theirs).ifPresent(marks::add);
+                        statusChange(remote, theirs).ifPresent(statusChanges::add);
                         if (!globalOf(theirs).isRefusedBy(globalOf(table))) {
                             sources.add(theirs);
                         }
                     });
         }
-        changes.addAll(marks);
+        changes.addAll(statusChanges);
         // Among equal generations the earliest replica wins.
         sources.stream()
                 .max(Comparator.comparingLong(source -> globalOf(source).generation()))
@@ -216,78 +220,86 @@ public final class Membership {
 
     /** Returns the peer's table, if it has described itself and not another replica. */
     private static Optional<TableDescriptor> tableOf(
-            Replica peer, Map<String, PeerAnswer.Description> told) {
-        if (!(told.get(peer.id()) instanceof PeerAnswer.Replica described)) {
+            Replica remote, Map<String, RemoteAnswer.Description> descriptions) {
+        if (!(descriptions.get(remote.id()) instanceof RemoteAnswer.Replica described)) {
             return Optional.empty();
         }
         GlobalTable global = described.table().settings().global();
-        boolean isPeer =
+        boolean isSameReplica =
                 global != null
-                        && global.region().equals(peer.region())
-                        && global.replicaIn(peer.region())
-                                .filter(own -> own.id().equals(peer.id()))
+                        && global.region().equals(remote.region())
+                        && global.replicaIn(remote.region())
+                                .filter(own -> own.id().equals(remote.id()))
                                 .isPresent();
-        return isPeer ? Optional.of(described.table()) : Optional.empty();
+        return isSameReplica ? Optional.of(described.table()) : Optional.empty();
     }
 
-    private Optional<ReplicaChange> mark(Replica peer, TableDescriptor theirs) {
+    private Optional<ReplicaChange> statusChange(Replica remote, TableDescriptor theirs) {
         Status status = globalOf(theirs).own().status();
         boolean isDue;
-        if (peer.status().isLeaving() && !status.isLeaving()) {
+        if (remote.status().isLeaving() && !status.isLeaving()) {
             isDue =
                     port.nowNanos()
                                     - contradictedSinceNanos.computeIfAbsent(
-                                            peer.id(), _ -> port.nowNanos())
+                                            remote.id(), _ -> port.nowNanos())
                             >= CONTRADICTION_NANOS;
         } else {
-            contradictedSinceNanos.remove(peer.id());
+            contradictedSinceNanos.remove(remote.id());
             // A new replica is UPDATING until all its routers serve it.
             isDue = status.isLeaving() || theirs.status() == TableStatus.ACTIVE;
         }
-        return isDue ? Optional.of(new ReplicaChange.Mark(peer.id(), status)) : Optional.empty();
+        return isDue
+                ? Optional.of(new ReplicaChange.SetStatus(remote.id(), status))
+                : Optional.empty();
     }
 
     private static boolean isSeeded(
-            GlobalTable global, ReplicaProgress own, Map<String, PeerAnswer.Description> told) {
-        return global.peers().stream()
-                .allMatch(peer ->
-                        own.toPeer(peer.id()).isPresent()
-                                && told.get(peer.id()) instanceof PeerAnswer.Replica described
+            GlobalTable global,
+            ReplicaProgress own,
+            Map<String, RemoteAnswer.Description> descriptions) {
+        return global.remotes().stream()
+                .allMatch(remote ->
+                        own.toRemote(remote.id()).isPresent()
+                                && descriptions.get(remote.id())
+                                        instanceof RemoteAnswer.Replica described
                                 && hasSeeded(described.progress(), global.own().id(), own));
     }
 
     /** A peer that has not seen this term may have seeded a state that this replica has lost. */
-    private static boolean hasSeeded(ReplicaProgress peer, String ownId, ReplicaProgress own) {
+    private static boolean hasSeeded(ReplicaProgress remote, String ownId, ReplicaProgress own) {
         return !own.terms().isEmpty()
-                && peer.toPeer(ownId)
+                && remote.toRemote(ownId)
                         .filter(sent ->
                                 sent.isSeeded()
                                         && sent.seenTerm() == own.terms().getLast().id()
-                                        && sent.epoch() == peer.epoch())
+                                        && sent.epoch() == remote.epoch())
                         .isPresent();
     }
 
-    private void createMissing(TableDescriptor table, Map<String, PeerAnswer.Description> told) {
-        if (globalOf(table).peers().stream()
-                .flatMap(peer -> tableOf(peer, told).stream())
+    private void createMissing(
+            TableDescriptor table, Map<String, RemoteAnswer.Description> descriptions) {
+        if (globalOf(table).remotes().stream()
+                .flatMap(remote -> tableOf(remote, descriptions).stream())
                 .anyMatch(theirs -> refusesWrites(theirs, table))) {
             return;
         }
-        for (Replica peer : globalOf(table).peers()) {
-            if (peer.status() == Status.CREATING
-                    && told.get(peer.id()) instanceof PeerAnswer.Missing) {
+        for (Replica remote : globalOf(table).remotes()) {
+            if (remote.status() == Status.CREATING
+                    && descriptions.get(remote.id()) instanceof RemoteAnswer.Missing) {
                 call(
                         table,
-                        peer,
-                        new PeerCall.CreateReplica(
-                                GlobalChanges.target(table, peer), SharedTables.of(table)));
+                        remote,
+                        new RemoteCall.CreateReplica(
+                                GlobalChanges.target(table, remote), SharedTables.of(table)));
             }
         }
     }
 
     /** Tells the peers once all have the last writes. Returns whether none is left to be told. */
     private boolean leave(
-            TableDescriptor table, ReplicaProgress own, Map<String, PeerAnswer.Description> told) {
+            TableDescriptor table,
+            ReplicaProgress own,
+            Map<String, RemoteAnswer.Description> descriptions) {
         if (lastWriteNanos == null) {
             boolean keepsItems = globalOf(table).own().status() == Status.DISASSOCIATING;
             lastWriteNanos = port.nowNanos() + (keepsItems ? 0 : LAST_WRITES_NANOS);
@@ -296,50 +308,54 @@ public final class Membership {
             lastWriteSaves = Math.min(lastWriteSaves, own.saves());
         }
         List<Replica> waiting =
-                globalOf(table).peers().stream()
-                        .filter(peer -> !toldOfLeaving.contains(peer.id()))
-                        .filter(peer ->
-                                told.get(peer.id()) == null
-                                        || told.get(peer.id()) instanceof PeerAnswer.Replica)
+                globalOf(table).remotes().stream()
+                        .filter(remote -> !notifiedOfLeaving.contains(remote.id()))
+                        .filter(remote ->
+                                descriptions.get(remote.id()) == null
+                                        || descriptions.get(remote.id())
+                                                instanceof RemoteAnswer.Replica)
                         .toList();
         if (!waiting.isEmpty()
                 && waiting.stream()
-                        .allMatch(peer ->
-                                tableOf(peer, told)
+                        .allMatch(remote ->
+                                tableOf(remote, descriptions)
                                         .filter(theirs -> hasSettings(theirs, table))
                                         .filter(theirs ->
-                                                hasWrites(peer, own)
+                                                hasWrites(remote, own)
                                                         || refusesWrites(theirs, table))
                                         .isPresent())) {
-            if (mustMarkHandover(table)) {
-                make(table, new ReplicaChange.Intend(0, GlobalTable.Intent.LEAVING));
+            if (mustRecordHandover(table)) {
+                submit(table, new ReplicaChange.StoreIntent(0, GlobalTable.Intent.LEAVING));
             } else {
-                waiting.forEach(peer ->
-                        call(table, peer, new PeerCall.Leave(GlobalChanges.target(table, peer))));
+                waiting.forEach(remote ->
+                        call(
+                                table,
+                                remote,
+                                new RemoteCall.Leave(GlobalChanges.target(table, remote))));
             }
         }
         return waiting.isEmpty();
     }
 
     /** Until then, a peer's {@code Removed} can only be the work of an operator. */
-    private boolean mustMarkHandover(TableDescriptor table) {
+    private boolean mustRecordHandover(TableDescriptor table) {
         return port.featureLevel() >= FeatureLevel.FAILBACK && !globalOf(table).hasHandedOver();
     }
 
-    private boolean hasWrites(Replica peer, ReplicaProgress own) {
-        return own.toPeer(peer.id())
+    private boolean hasWrites(Replica remote, ReplicaProgress own) {
+        return own.toRemote(remote.id())
                 .filter(sent -> sent.arrivedUpToSaves() > lastWriteSaves)
                 .isPresent();
     }
 
     /** The writes of a replica that was restored from old copies would never arrive. */
-    private static boolean refusesWrites(TableDescriptor peer, TableDescriptor table) {
-        return globalOf(table).isRefusedBy(globalOf(peer));
+    private static boolean refusesWrites(TableDescriptor remote, TableDescriptor table) {
+        return globalOf(table).isRefusedBy(globalOf(remote));
     }
 
-    private static boolean hasSettings(TableDescriptor peer, TableDescriptor table) {
-        return globalOf(peer).own().status() == Status.DELETING
-                || globalOf(peer).generation() >= globalOf(table).generation();
+    private static boolean hasSettings(TableDescriptor remote, TableDescriptor table) {
+        return globalOf(remote).own().status() == Status.DELETING
+                || globalOf(remote).generation() >= globalOf(table).generation();
     }
 
     private boolean hasEffect(TableDescriptor table, ReplicaChange change) {
@@ -357,7 +373,7 @@ public final class Membership {
         }
     }
 
-    private void make(TableDescriptor table, ReplicaChange change) {
+    private void submit(TableDescriptor table, ReplicaChange change) {
         if (isChanging) {
             return;
         }
@@ -375,27 +391,27 @@ public final class Membership {
                         });
     }
 
-    private void call(TableDescriptor table, Replica peer, PeerCall.Control call) {
-        if (!called.add(peer.id())) {
+    private void call(TableDescriptor table, Replica remote, RemoteCall.Control call) {
+        if (!called.add(remote.id())) {
             return;
         }
-        peers.call(
-                peer.region(),
+        remoteRegions.call(
+                remote.region(),
                 call,
                 answer -> {
-                    called.remove(peer.id());
-                    if (answer instanceof PeerAnswer.Removed) {
-                        toldOfLeaving.add(peer.id());
+                    called.remove(remote.id());
+                    if (answer instanceof RemoteAnswer.Removed) {
+                        notifiedOfLeaving.add(remote.id());
                     }
                 },
                 error -> {
-                    called.remove(peer.id());
+                    called.remove(remote.id());
                     warn(
                             table,
                             "cannot "
-                                    + (call instanceof PeerCall.Leave ? "leave" : "create")
+                                    + (call instanceof RemoteCall.Leave ? "leave" : "create")
                                     + " the replica in "
-                                    + peer.region(),
+                                    + remote.region(),
                             error);
                 });
     }

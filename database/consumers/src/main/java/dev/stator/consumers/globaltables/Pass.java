@@ -18,15 +18,15 @@ import java.util.TreeSet;
  * <p>It is done when no range is left, and the cursors have passed a mark that was set after that.
  */
 final class Pass {
-    private final Comparison.Scope scope;
-    private final LinkState.Pass order;
+    private final PageComparison.Scope scope;
+    private final LinkState.Pass state;
     private final List<Range> ranges = new ArrayList<>();
     private int running;
-    private long endMark = Long.MAX_VALUE;
+    private long endWatermark = Long.MAX_VALUE;
     private boolean isClosed;
 
-    private final class Range implements Comparison.Owner {
-        private final Retries retries = new Retries(scope.replica().context.port);
+    private final class Range implements PageComparison.Owner {
+        private final RetryBackoff retries = new RetryBackoff(scope.replica().context.port);
 
         /** The findings of a page are counted once, however often their healing fails. */
         private final Set<PlacementKey> reported = new TreeSet<>();
@@ -41,8 +41,8 @@ final class Pass {
         void start() {
             isBusy = true;
             running++;
-            Runnable compare = () -> new Comparison(scope, order, left, this).start();
-            if (order.kind() == LinkState.Kind.DAILY) {
+            Runnable compare = () -> new PageComparison(scope, state, left, this).start();
+            if (state.kind() == LinkState.Kind.DAILY) {
                 scope.replica().context.paceDaily(compare);
             } else {
                 compare.run();
@@ -91,10 +91,10 @@ final class Pass {
         }
     }
 
-    Pass(Comparison.Scope scope, LinkState.Pass order) {
+    Pass(PageComparison.Scope scope, LinkState.Pass state) {
         this.scope = scope;
-        this.order = order;
-        order.left().forEach(range -> ranges.add(new Range(range)));
+        this.state = state;
+        state.left().forEach(range -> ranges.add(new Range(range)));
     }
 
     static List<KeyRange> rangesOf(LinkState.Kind kind) {
@@ -107,11 +107,11 @@ final class Pass {
 
     /** Returns the order from which another term can continue. */
     LinkState.Pass checkpoint() {
-        return order.withLeft(ranges.stream().map(range -> range.left).toList());
+        return state.withLeft(ranges.stream().map(range -> range.left).toList());
     }
 
     boolean isDone() {
-        return scope.sender().passed().number() >= endMark;
+        return scope.sender().passed().number() >= endWatermark;
     }
 
     Optional<String> cause() {
@@ -119,13 +119,13 @@ final class Pass {
     }
 
     void tick() {
-        if (isClosed || !scope.peer().isReady()) {
+        if (isClosed || !scope.remote().isReady()) {
             return;
         }
-        if (ranges.isEmpty() && endMark == Long.MAX_VALUE) {
-            endMark = scope.sender().wantMark();
+        if (ranges.isEmpty() && endWatermark == Long.MAX_VALUE) {
+            endWatermark = scope.sender().requestWatermark();
         }
-        int runningMax = order.kind().verifies() ? 2 : 8;
+        int runningMax = state.kind().verifies() ? 2 : 8;
         for (Range range : List.copyOf(ranges)) {
             if (!range.isBusy && running < runningMax) {
                 range.start();

@@ -15,7 +15,7 @@ import dev.stator.model.admin.ReplicationCall;
 public record ReplicationStatus(
         String accountId,
         String tableName,
-        String peerRegion,
+        String remoteRegion,
         ReplicationCall.State state,
         long latencyMillis,
         long pendingRecords,

@@ -64,16 +64,16 @@ public final class Replicator {
 
     private final ReplicatorContext context;
     private final RequestPort requests;
-    private final boolean hasPeers;
+    private final boolean hasRemotes;
     private final Leases leases;
     private final StateCleaner cleaner;
     private final Takeovers takeovers;
-    private final RemovalWatch removals;
+    private final RemovalMonitor removals;
 
     /** All of these are by the id of this region's replica. */
     private SortedMap<String, GlobalTableState> tables = new TreeMap<>();
 
-    private final SortedMap<String, TableRun> runs = new TreeMap<>();
+    private final SortedMap<String, TableReplication> replications = new TreeMap<>();
     private final Map<String, Long> unclaimedSinceNanos = new TreeMap<>();
 
     private long listedNanos;
@@ -89,25 +89,25 @@ public final class Replicator {
     private @Nullable Runnable stopped;
 
     /**
-     * @param peers with {@link Peers#NONE}, it looks for tables only if some have been replicated
-     * @param runId differs for each run of each process, such as a random UUID
+     * @param remotes with {@link Peers#NONE}, it looks for tables only if some have been replicated
+     * @param incarnationId differs for each run of each process, such as a random UUID
      * @param memoryBytes bounds the encoded items that are being sent or compared
      */
     public Replicator(
             ConsumerPort port,
             RequestPort requests,
-            Peers peers,
-            String runId,
+            Peers remotes,
+            String incarnationId,
             long memoryBytes,
             Timing timing) {
         ConsumerTable table = new ConsumerTable(requests);
-        context = new ReplicatorContext(port, table, peers, memoryBytes, timing.roundMillis());
+        context = new ReplicatorContext(port, table, remotes, memoryBytes, timing.roundMillis());
         this.requests = requests;
-        hasPeers = !peers.equals(Peers.NONE);
-        leases = new Leases(port, table, runId, ProgressStore.LEASES);
+        hasRemotes = !remotes.equals(Peers.NONE);
+        leases = new Leases(port, table, incarnationId, ProgressStore.LEASES);
         cleaner = new StateCleaner(context);
         takeovers = new Takeovers(context, leases);
-        removals = new RemovalWatch(context, timing.keepMillis());
+        removals = new RemovalMonitor(context, timing.keepMillis());
         context.idlePollMillis = PERIOD_MILLIS;
         listedNanos = context.longAgoNanos();
         leasedNanos = listedNanos;
@@ -118,7 +118,7 @@ public final class Replicator {
     }
 
     /** Looks for changed tables at once, rather than within a second. */
-    public void look() {
+    public void refresh() {
         listedNanos = context.longAgoNanos();
     }
 
@@ -137,23 +137,23 @@ public final class Replicator {
     public List<ReplicationStatus> status() {
         List<ReplicationStatus> all = new ArrayList<>();
         tables.forEach((id, listed) -> {
-            TableRun run = runs.get(id);
+            TableReplication replication = replications.get(id);
             Long sinceNanos = unclaimedSinceNanos.get(id);
-            if (run != null && run.isRunning()) {
-                ReplicatedTable table = run.status();
-                for (PeerRegion peer : table.peers()) {
+            if (replication != null && replication.isRunning()) {
+                ReplicatedTable table = replication.status();
+                for (PeerRegion remote : table.peers()) {
                     all.add(
                             statusOf(
                                     table,
                                     Staleness.judged(
-                                            peer,
-                                            run.receipts(),
+                                            remote,
+                                            replication.inboundLinks(),
                                             listed.table(),
                                             context.port.wallMillis())));
                 }
             } else if (sinceNanos != null) {
-                for (GlobalTable.Replica peer : LocalReplica.globalOf(listed).peers()) {
-                    all.add(unclaimed(listed, peer, context.millisSince(sinceNanos)));
+                for (GlobalTable.Replica remote : LocalReplica.globalOf(listed).remotes()) {
+                    all.add(unclaimed(listed, remote, context.millisSince(sinceNanos)));
                 }
             }
         });
@@ -170,27 +170,27 @@ public final class Replicator {
         return context.streamMemory.heldBytes() + context.passMemory.heldBytes();
     }
 
-    private ReplicationStatus statusOf(ReplicatedTable table, PeerRegion peer) {
+    private ReplicationStatus statusOf(ReplicatedTable table, PeerRegion remote) {
         long dayAgoMillis = context.port.wallMillis() - FINDING_ALARM_MILLIS;
         return new ReplicationStatus(
                 table.account(),
                 table.table(),
-                peer.region(),
-                peer.state(),
-                peer.latencyMillis(),
-                peer.pendingRecords(),
-                peer.findingCount(),
-                peer.findings().stream().anyMatch(it -> it.found().toEpochMilli() > dayAgoMillis),
+                remote.region(),
+                remote.state(),
+                remote.latencyMillis(),
+                remote.pendingRecords(),
+                remote.findingCount(),
+                remote.findings().stream().anyMatch(it -> it.found().toEpochMilli() > dayAgoMillis),
                 table.roundOverdue(),
-                peer.lag());
+                remote.lag());
     }
 
     private static ReplicationStatus unclaimed(
-            GlobalTableState listed, GlobalTable.Replica peer, long millis) {
+            GlobalTableState listed, GlobalTable.Replica remote, long millis) {
         return new ReplicationStatus(
                 listed.table().accountId(),
                 listed.table().name(),
-                peer.region(),
+                remote.region(),
                 State.NOT_RUNNING,
                 millis,
                 0,
@@ -205,18 +205,18 @@ public final class Replicator {
             return;
         }
         boolean isNeeded =
-                hasPeers
+                hasRemotes
                         || !tables.isEmpty()
                         || !cleaner.storedIds().isEmpty()
                         || !removals.isIdle()
                         || (!hasListed && context.port.featureLevel() >= FeatureLevel.FAILBACK);
-        long tickNanos = Math.max(TICK_NANOS, runs.size() * TICK_NANOS_PER_TABLE);
+        long tickNanos = Math.max(TICK_NANOS, replications.size() * TICK_NANOS_PER_TABLE);
         context.port.after(isNeeded ? tickNanos : 10 * TICK_NANOS, this::tick);
         if (context.port.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
             return;
         }
         cleaner.tick();
-        boolean isChanging = runs.values().stream().anyMatch(TableRun::isChanging);
+        boolean isChanging = replications.values().stream().anyMatch(TableReplication::isChanging);
         long idleMillis =
                 Math.clamp(tables.size() * LIST_MILLIS_PER_TABLE, PERIOD_MILLIS, LIST_MILLIS_MAX);
         long listMillis = isChanging ? idleMillis / CHANGING_SPEEDUP : idleMillis;
@@ -228,7 +228,7 @@ public final class Replicator {
         if (context.millisSince(leasedNanos) >= Math.min(idleMillis, LEASE_MILLIS_MAX)) {
             lease();
         }
-        runs.values().forEach(run -> run.tick());
+        replications.values().forEach(replication -> replication.tick());
         takeovers.tick(tables);
     }
 
@@ -252,18 +252,18 @@ public final class Replicator {
                         listed.stream()
                                 .filter(GlobalTableState::isGlobal)
                                 .forEach(it -> found.put(LocalReplica.globalOf(it).own().id(), it));
-                        removals.take(listed.stream().map(GlobalTableState::table).toList());
+                        removals.onListed(listed.stream().map(GlobalTableState::table).toList());
                         cleaner.remove(
                                 storedIds.stream().filter(id -> !found.containsKey(id)).toList());
-                        take(found);
+                        onListed(found);
                     }
                 },
                 _ -> isListing = false);
     }
 
-    private void take(SortedMap<String, GlobalTableState> found) {
+    private void onListed(SortedMap<String, GlobalTableState> found) {
         if (!found.keySet().containsAll(tables.keySet())) {
-            cleaner.lookSoon();
+            cleaner.refreshSoon();
         }
         boolean hasNew = !tables.keySet().containsAll(found.keySet());
         tables = found;
@@ -271,14 +271,14 @@ public final class Replicator {
         found.values()
                 .forEach(it ->
                         LocalReplica.globalOf(it)
-                                .peers()
-                                .forEach(peer -> shared.merge(peer.region(), 1, Integer::sum)));
+                                .remotes()
+                                .forEach(remote -> shared.merge(remote.region(), 1, Integer::sum)));
         context.sharedTables = shared;
         assign();
-        runs.forEach((id, run) -> {
+        replications.forEach((id, replication) -> {
             GlobalTableState listed = found.get(id);
             if (listed != null) {
-                run.follow(listed);
+                replication.follow(listed);
             }
         });
         if (hasNew) {
@@ -293,7 +293,7 @@ public final class Replicator {
         isLeasing = true;
         leasedNanos = context.port.nowNanos();
         readRequests();
-        leases.round(
+        leases.refresh(
                 this::wantedLeases,
                 () -> {
                     isLeasing = false;
@@ -305,37 +305,43 @@ public final class Replicator {
     private Map<String, Boolean> wantedLeases() {
         Map<String, Boolean> wanted = new TreeMap<>();
         tables.forEach((id, listed) -> {
-            List<String> known = context.peers.regionsOf(listed.table().accountId());
-            List<GlobalTable.Replica> peers = LocalReplica.globalOf(listed).peers();
-            TableRun run = runs.get(id);
+            List<String> known = context.remoteRegions.regionsOf(listed.table().accountId());
+            List<GlobalTable.Replica> remotes = LocalReplica.globalOf(listed).remotes();
+            TableReplication replication = replications.get(id);
             boolean reaches =
-                    (run != null && run.isRunning() && leases.holds(id))
-                            ? !run.hasLostAPeerFor(Takeovers.OFFER_MILLIS)
+                    (replication != null && replication.isRunning() && leases.holds(id))
+                            ? !replication.isAnyRemoteDownFor(Takeovers.OFFER_MILLIS)
                             : takeovers.mayClaim(id);
             wanted.put(
-                    id, reaches && peers.stream().allMatch(peer -> known.contains(peer.region())));
+                    id,
+                    reaches
+                            && remotes.stream()
+                                    .allMatch(remote -> known.contains(remote.region())));
         });
         return wanted;
     }
 
     /** Makes the runs match the tables and the leases. */
     private void assign() {
-        runs.forEach((id, run) -> {
+        replications.forEach((id, replication) -> {
             if (!tables.containsKey(id) || !leases.holds(id)) {
-                run.close();
+                replication.close();
             }
         });
-        runs.values().removeIf(TableRun::hasEnded);
+        replications.values().removeIf(TableReplication::hasEnded);
         unclaimedSinceNanos.keySet().retainAll(tables.keySet());
         List<String> regions = new ArrayList<>();
         tables.forEach((id, listed) -> {
             if (leases.holds(id)) {
-                runs.computeIfAbsent(
-                        id, _ -> new TableRun(context, listed, nextHolder(), this::look));
-                LocalReplica.globalOf(listed).peers().forEach(peer -> regions.add(peer.region()));
+                replications.computeIfAbsent(
+                        id,
+                        _ -> new TableReplication(context, listed, nextHolder(), this::refresh));
+                LocalReplica.globalOf(listed)
+                        .remotes()
+                        .forEach(remote -> regions.add(remote.region()));
             }
-            TableRun run = runs.get(id);
-            if (leases.isHeldByAnother(id) || (run != null && run.isRunning())) {
+            TableReplication replication = replications.get(id);
+            if (leases.isHeldByAnother(id) || (replication != null && replication.isRunning())) {
                 unclaimedSinceNanos.remove(id);
             } else {
                 unclaimedSinceNanos.putIfAbsent(id, context.port.nowNanos());
@@ -362,9 +368,10 @@ public final class Replicator {
                 context.table,
                 ProgressStore.requestKey(""),
                 item -> {
-                    TableRun run = runs.get(ConsumerTable.ItemKey.of(item).sort());
-                    if (run != null) {
-                        run.request(ConsumerTable.number(item, ProgressStore.REQUEST));
+                    TableReplication replication =
+                            replications.get(ConsumerTable.ItemKey.of(item).sort());
+                    if (replication != null) {
+                        replication.request(ConsumerTable.number(item, ProgressStore.REQUEST));
                     }
                 },
                 error -> {
@@ -377,11 +384,11 @@ public final class Replicator {
 
     private void endIfStopped() {
         assign();
-        if (stopped != null && runs.isEmpty() && !isLeasing && leases.id().isEmpty()) {
+        if (stopped != null && replications.isEmpty() && !isLeasing && leases.id().isEmpty()) {
             stopped.run();
             return;
         }
-        if (runs.isEmpty()) {
+        if (replications.isEmpty()) {
             lease();
         }
         context.port.after(TICK_NANOS / 10, this::endIfStopped);

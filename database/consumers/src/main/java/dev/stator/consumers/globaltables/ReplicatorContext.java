@@ -11,13 +11,13 @@ final class ReplicatorContext {
     private static final long DAILY_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int PAGES_PER_ROUND_MIN = 100;
 
-    static final long IDLE_MARK_MILLIS_MAX = 60_000;
-    private static final long IDLE_MARK_MILLIS_MIN = 3_000;
-    private static final long IDLE_MARK_MILLIS_PER_TABLE = 450;
+    static final long IDLE_WATERMARK_MILLIS_MAX = 60_000;
+    private static final long IDLE_WATERMARK_MILLIS_MIN = 3_000;
+    private static final long IDLE_WATERMARK_MILLIS_PER_TABLE = 450;
 
     final ConsumerPort port;
     final ConsumerTable table;
-    final Peers peers;
+    final Peers remoteRegions;
     final SendMemory streamMemory;
 
     /** A pass holds its page while it waits for the stream, so the two cannot share memory. */
@@ -38,12 +38,12 @@ final class ReplicatorContext {
     ReplicatorContext(
             ConsumerPort port,
             ConsumerTable table,
-            Peers peers,
+            Peers remoteRegions,
             long memoryBytes,
             long roundMillis) {
         this.port = port;
         this.table = table;
-        this.peers = peers;
+        this.remoteRegions = remoteRegions;
         streamMemory = new SendMemory(memoryBytes / 2);
         passMemory = new SendMemory(memoryBytes / 2);
         this.roundMillis = roundMillis;
@@ -59,11 +59,11 @@ final class ReplicatorContext {
     }
 
     /** Marks tell an idle table's peer that it lacks nothing. Many tables set them less often. */
-    long idleMarkMillis(String region) {
+    long idleWatermarkMillis(String region) {
         return Math.clamp(
-                sharedTables.getOrDefault(region, 0) * IDLE_MARK_MILLIS_PER_TABLE,
-                IDLE_MARK_MILLIS_MIN,
-                IDLE_MARK_MILLIS_MAX);
+                sharedTables.getOrDefault(region, 0) * IDLE_WATERMARK_MILLIS_PER_TABLE,
+                IDLE_WATERMARK_MILLIS_MIN,
+                IDLE_WATERMARK_MILLIS_MAX);
     }
 
     long millisSince(long nanos) {

@@ -1,6 +1,6 @@
 package dev.stator.consumers.globaltables;
 
-import dev.stator.protocol.globaltables.PeerCall.ApplyWrites;
+import dev.stator.protocol.globaltables.RemoteCall.ApplyWrites;
 import dev.stator.protocol.items.VersionedItem;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,7 +29,7 @@ final class SendMemory {
 
     private final long capacityBytes;
     private final Map<String, Region> regions = new TreeMap<>();
-    private final SequencedSet<Account> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Quota> waiting = new LinkedHashSet<>();
     private int shares = 1;
     private long heldBytes;
     private boolean isServing;
@@ -39,7 +39,7 @@ final class SendMemory {
 
     private final class Region {
         private final String name;
-        private final Account passes = new Account(this);
+        private final Quota passes = new Quota(this);
         private long bytes;
 
         Region(String name) {
@@ -48,12 +48,12 @@ final class SendMemory {
     }
 
     /** Those who wait in one account are served in order. */
-    final class Account {
+    final class Quota {
         private final Region region;
         private final Deque<Request> requests = new ArrayDeque<>();
         private long bytes;
 
-        private Account(Region region) {
+        private Quota(Region region) {
             this.region = region;
         }
 
@@ -72,20 +72,20 @@ final class SendMemory {
     }
 
     final class Reservation {
-        private final Account account;
+        private final Quota quota;
         private long bytes;
 
-        private Reservation(Account account, long bytes) {
-            this.account = account;
+        private Reservation(Quota quota, long bytes) {
+            this.quota = quota;
             this.bytes = bytes;
-            account.add(bytes);
+            quota.add(bytes);
         }
 
         void shrinkTo(List<VersionedItem> items) {
             long neededBytes =
                     items.stream().mapToLong(item -> ITEM_BYTES + item.sizeBytes()).sum();
             if (neededBytes < bytes) {
-                account.add(neededBytes - bytes);
+                quota.add(neededBytes - bytes);
                 bytes = neededBytes;
                 serve();
             }
@@ -108,11 +108,11 @@ final class SendMemory {
         shares = Math.max(1, regionCount);
     }
 
-    Account openStream(String region) {
-        return new Account(regions.computeIfAbsent(region, Region::new));
+    Quota openStream(String region) {
+        return new Quota(regions.computeIfAbsent(region, Region::new));
     }
 
-    Account ofPasses(String region) {
+    Quota ofPasses(String region) {
         return regions.computeIfAbsent(region, Region::new).passes;
     }
 
@@ -133,29 +133,29 @@ final class SendMemory {
     private void serveEachOnce() {
         long shareBytes = capacityBytes / shares;
         Set<String> fullRegions = new TreeSet<>();
-        for (Account account : List.copyOf(waiting)) {
-            Request request = account.requests.getFirst();
+        for (Quota quota : List.copyOf(waiting)) {
+            Request request = quota.requests.getFirst();
             if (exceeds(
-                            account.bytes,
+                            quota.bytes,
                             request,
-                            account.equals(account.region.passes) ? shareBytes : shareBytes / 2)
-                    || fullRegions.contains(account.region.name)) {
+                            quota.equals(quota.region.passes) ? shareBytes : shareBytes / 2)
+                    || fullRegions.contains(quota.region.name)) {
                 continue;
             }
-            if (exceeds(account.region.bytes, request, shareBytes)) {
-                fullRegions.add(account.region.name);
+            if (exceeds(quota.region.bytes, request, shareBytes)) {
+                fullRegions.add(quota.region.name);
                 continue;
             }
             if (exceeds(heldBytes, request, capacityBytes)) {
                 return;
             }
-            account.requests.remove();
-            waiting.remove(account);
-            if (!account.requests.isEmpty()) {
-                waiting.add(account);
+            quota.requests.remove();
+            waiting.remove(quota);
+            if (!quota.requests.isEmpty()) {
+                waiting.add(quota);
                 servesAgain = true;
             }
-            request.granted().accept(new Reservation(account, request.bytes()));
+            request.granted().accept(new Reservation(quota, request.bytes()));
         }
     }
 

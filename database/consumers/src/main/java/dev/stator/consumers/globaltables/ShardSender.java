@@ -5,7 +5,7 @@ import dev.stator.consumers.streams.Cursor;
 import dev.stator.consumers.streams.ShardReader;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.protocol.globaltables.PeerCall.ApplyWrites;
+import dev.stator.protocol.globaltables.RemoteCall.ApplyWrites;
 import dev.stator.protocol.items.ItemChange;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.replication.Invariants;
@@ -35,23 +35,23 @@ final class ShardSender {
     private static final int BATCHES_MAX = 4;
     private static final int PAGE_BYTES_MIN = 16 << 10;
     private static final int PAGE_BYTES_MAX = 512 << 10;
-    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** A wait ends at once while the children of a shard are not yet listed. */
     private static final long EMPTY_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long PEER_DOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long REMOTE_DOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long NOTHING_PENDING = Long.MAX_VALUE;
 
     interface Owner {
-        SendMemory.Account memory();
+        SendMemory.Quota memory();
 
         /** Notes that a batch is sent, and returns the round that it carries. */
         long roundToSend();
 
         void advance(Cursor cursor);
 
-        void pass(String shardId, Mark mark);
+        void passWatermark(String shardId, StreamWatermark watermark);
 
         /** The stream cannot give all writes. */
         void skip();
@@ -70,42 +70,46 @@ final class ShardSender {
         CLOSED
     }
 
-    private record End(Mark mark, long lsn) {}
+    private record LogEnd(StreamWatermark watermark, long lsn) {}
 
     private static final class Batch {
         private final List<VersionedItem> writes;
         private final long fromLsn;
         private final long toLsn;
         private final long sinceMillis;
-        private final @Nullable Reservation room;
+        private final @Nullable Reservation reservation;
         private boolean isSent;
         private boolean isAcknowledged;
 
-        Batch(long fromLsn, ShardReader.Page page, long sinceMillis, @Nullable Reservation room) {
+        Batch(
+                long fromLsn,
+                ShardReader.Page page,
+                long sinceMillis,
+                @Nullable Reservation reservation) {
             this.writes = page.writes();
             this.fromLsn = fromLsn;
             this.toLsn = page.toLsn();
             this.sinceMillis = sinceMillis;
-            this.room = room;
+            this.reservation = reservation;
             isAcknowledged = writes.isEmpty();
         }
     }
 
     private final ReplicatorContext context;
-    private final PeerWatch peer;
+    private final RemoteReplica remote;
     private final Owner owner;
     private final String shardId;
     private final ShardReader reader;
-    private final Retries retries;
+    private final RetryBackoff retries;
     private final Deque<Batch> batches = new ArrayDeque<>();
 
     /** The oldest and the newest mark that the cursor has yet to pass. */
-    private final Deque<End> ends = new ArrayDeque<>(2);
+    private final Deque<LogEnd> ends = new ArrayDeque<>(2);
 
     private State state = State.IDLE;
 
     /** Rises with each change of state, so that the outcome of an abandoned step is ignored. */
-    private long step;
+    private long generation;
 
     /** The batches hold the writes between these two. */
     private long acknowledgedLsn;
@@ -126,16 +130,16 @@ final class ShardSender {
 
     ShardSender(
             ReplicatorContext context,
-            PeerWatch peer,
+            RemoteReplica remote,
             Owner owner,
             Cursor cursor,
             ShardReader reader) {
         this.context = context;
-        this.peer = peer;
+        this.remote = remote;
         this.owner = owner;
         this.shardId = cursor.shardId();
         this.reader = reader;
-        retries = new Retries(context.port);
+        retries = new RetryBackoff(context.port);
         acknowledgedLsn = cursor.lowestLsn();
         readLsn = acknowledgedLsn;
     }
@@ -178,7 +182,7 @@ final class ShardSender {
      *
      * @param before the position before the end was asked for
      */
-    void takeEnd(Mark mark, Position before, ShardEndRequest.Response end) {
+    void onLogEnd(StreamWatermark watermark, Position before, ShardEndRequest.Response end) {
         if (state == State.CLOSED || before.lsn() == Cursor.END) {
             isChecked = true;
             return;
@@ -195,8 +199,8 @@ final class ShardSender {
         if (ends.size() == 2) {
             ends.removeLast();
         }
-        ends.add(new End(mark, end.lsn()));
-        passMarks();
+        ends.add(new LogEnd(watermark, end.lsn()));
+        passWatermarks();
         if (state == State.WAITING && readLsn < end.lsn()) {
             nextBytes = pageBytes; // Entries without a record do not end a wait.
             enter(State.IDLE);
@@ -213,44 +217,46 @@ final class ShardSender {
             read(enter(State.WAITING), new ShardReader.Read(readLsn, 1, hasRead, 0), null);
             return;
         }
-        long mine = enter(State.READING);
+        long expectedGeneration = enter(State.READING);
         ShardReader.Read read =
                 new ShardReader.Read(readLsn, ApplyWrites.ITEMS_MAX, false, nextBytes);
-        owner.memory().reserve(nextBytes, room -> read(mine, read, room));
+        owner.memory()
+                .reserve(nextBytes, reservation -> read(expectedGeneration, read, reservation));
     }
 
-    private void read(long mine, ShardReader.Read read, @Nullable Reservation room) {
-        if (step != mine) {
-            release(room);
+    private void read(
+            long expectedGeneration, ShardReader.Read read, @Nullable Reservation reservation) {
+        if (generation != expectedGeneration) {
+            release(reservation);
             return;
         }
         reader.readWrites(
                 read,
                 page -> {
-                    if (step == mine && page.trimmed() == 0) {
-                        take(page, room);
+                    if (generation == expectedGeneration && page.trimmed() == 0) {
+                        onPage(page, reservation);
                         return;
                     }
-                    release(room);
-                    if (step == mine) {
+                    release(reservation);
+                    if (generation == expectedGeneration) {
                         owner.skip();
                     }
                 },
                 error -> {
-                    release(room);
-                    if (step == mine) {
+                    release(reservation);
+                    if (generation == expectedGeneration) {
                         fail(error);
                     }
                 });
     }
 
-    private void take(ShardReader.Page page, @Nullable Reservation room) {
+    private void onPage(ShardReader.Page page, @Nullable Reservation reservation) {
         checkFollows(page);
         long fromLsn = readLsn;
-        boolean wasInVain = hasRead && room == null && page.toLsn() == readLsn;
+        boolean wasEmpty = hasRead && reservation == null && page.toLsn() == readLsn;
         hasRead = true;
         hasBacklog = page.withheldBytes() > 0 || page.changes().size() == ApplyWrites.ITEMS_MAX;
-        if (room != null) {
+        if (reservation != null) {
             pageBytes = hasBacklog ? pageBytes * 2 : pageBytes - pageBytes / 8;
             pageBytes = Math.clamp(pageBytes, PAGE_BYTES_MIN, PAGE_BYTES_MAX);
         }
@@ -262,10 +268,10 @@ final class ShardSender {
             sinceMillis =
                     Math.min(sinceMillis, page.changes().getFirst().timestampMicros() / 1_000);
         }
-        batches.add(new Batch(fromLsn, page, sinceMillis, room));
-        pause(hasBacklog ? 0 : wasInVain ? EMPTY_PAGE_NANOS : GATHER_NANOS);
-        if (room != null) {
-            room.shrinkTo(batches.getLast().writes);
+        batches.add(new Batch(fromLsn, page, sinceMillis, reservation));
+        pause(hasBacklog ? 0 : wasEmpty ? EMPTY_PAGE_NANOS : LINGER_NANOS);
+        if (reservation != null) {
+            reservation.shrinkTo(batches.getLast().writes);
         }
         send();
     }
@@ -304,7 +310,7 @@ final class ShardSender {
                 batches.size());
         if (acknowledgedLsn > beforeLsn) {
             owner.advance(Cursor.at(shardId, acknowledgedLsn));
-            passMarks();
+            passWatermarks();
         }
         if (!batches.isEmpty()) {
             pendingSinceMillis = batches.getFirst().sinceMillis;
@@ -318,14 +324,14 @@ final class ShardSender {
             if (!batch.isSent
                     && !batch.isAcknowledged
                     && batches.contains(batch)
-                    && !waits(batch)) {
+                    && !mustWait(batch)) {
                 send(batch);
             }
         }
     }
 
     /** A write that overtook an earlier one of its key would keep that out of the peer's stream. */
-    private boolean waits(Batch batch) {
+    private boolean mustWait(Batch batch) {
         Set<PlacementKey> earlier = new HashSet<>();
         batches.stream()
                 .takeWhile(each -> each != batch)
@@ -336,7 +342,7 @@ final class ShardSender {
 
     private void send(Batch batch) {
         batch.isSent = true;
-        peer.send(
+        remote.send(
                 owner.roundToSend(),
                 batch.writes,
                 false,
@@ -355,12 +361,12 @@ final class ShardSender {
         if (batches.contains(batch)) {
             unlessDropped.run();
         }
-        release(batch.room);
+        release(batch.reservation);
     }
 
-    private void passMarks() {
+    private void passWatermarks() {
         while (!ends.isEmpty() && ends.getFirst().lsn() <= acknowledgedLsn) {
-            owner.pass(shardId, ends.remove().mark());
+            owner.passWatermark(shardId, ends.remove().watermark());
         }
     }
 
@@ -370,22 +376,22 @@ final class ShardSender {
         nextBytes = pageBytes;
         pendingSinceMillis = Math.min(pendingSinceMillis, context.port.wallMillis());
         boolean isSending = !batches.isEmpty();
-        long mine = enter(State.PAUSED);
+        long expectedGeneration = enter(State.PAUSED);
         dropBatches();
-        context.port.after(retries.failed(error), () -> resume(mine, isSending));
+        context.port.after(retries.failed(error), () -> resume(expectedGeneration, isSending));
     }
 
     private void pause(long nanos) {
-        long mine = enter(State.PAUSED);
-        context.port.after(nanos, () -> resume(mine, false));
+        long expectedGeneration = enter(State.PAUSED);
+        context.port.after(nanos, () -> resume(expectedGeneration, false));
     }
 
-    private void resume(long mine, boolean needsPeer) {
-        if (step != mine) {
+    private void resume(long expectedGeneration, boolean needsRemote) {
+        if (generation != expectedGeneration) {
             return;
         }
-        if (needsPeer && !peer.isReady()) {
-            context.port.after(PEER_DOWN_NANOS, () -> resume(mine, true));
+        if (needsRemote && !remote.isReady()) {
+            context.port.after(REMOTE_DOWN_NANOS, () -> resume(expectedGeneration, true));
         } else {
             enter(State.IDLE);
             read();
@@ -396,17 +402,17 @@ final class ShardSender {
     private void dropBatches() {
         List<Batch> unsent = batches.stream().filter(batch -> !batch.isSent).toList();
         batches.clear();
-        unsent.forEach(batch -> release(batch.room));
+        unsent.forEach(batch -> release(batch.reservation));
     }
 
     private long enter(State next) {
         state = next;
-        return ++step;
+        return ++generation;
     }
 
-    private static void release(@Nullable Reservation room) {
-        if (room != null) {
-            room.release();
+    private static void release(@Nullable Reservation reservation) {
+        if (reservation != null) {
+            reservation.release();
         }
     }
 }

@@ -34,7 +34,7 @@ final class StateCleaner {
         return storedIds;
     }
 
-    void lookSoon() {
+    void refreshSoon() {
         readNanos = context.longAgoNanos();
     }
 
@@ -54,7 +54,7 @@ final class StateCleaner {
                     storedIds = ids;
                     if (error.filter(it -> !(it instanceof ApiError.ResourceNotFound))
                             .isPresent()) {
-                        context.port.after(RETRY_NANOS, this::lookSoon);
+                        context.port.after(RETRY_NANOS, this::refreshSoon);
                     }
                 });
     }

@@ -5,7 +5,7 @@ import dev.stator.model.Item;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.protocol.globaltables.GlobalTableState;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.messages.DerivedCodec;
 import dev.stator.router.operations.context.FanOut;
 import dev.stator.router.operations.globaltables.ProgressStore;
@@ -82,23 +82,23 @@ final class Takeovers {
     private static long reachedByHolder(Item stored) {
         return ProgressStore.decode(stored, DerivedCodec::readReplicaState).stream()
                 .flatMap(state -> state.status().peers().stream())
-                .filter(peer -> peer.state() != State.UNREACHABLE)
+                .filter(remote -> remote.state() != State.UNREACHABLE)
                 .count();
     }
 
     private void probe(GlobalTableState listed, long reachedByHolder) {
-        List<GlobalTable.Replica> peers = LocalReplica.globalOf(listed).peers();
+        List<GlobalTable.Replica> remotes = LocalReplica.globalOf(listed).remotes();
         Set<String> reached = new TreeSet<>();
         FanOut.run(
-                peers.size(),
+                remotes.size(),
                 (index, done) -> {
-                    GlobalTable.Replica peer = peers.get(index);
-                    context.peers.call(
-                            peer.region(),
-                            new PeerCall.DescribeReplica(
-                                    GlobalChanges.target(listed.table(), peer)),
+                    GlobalTable.Replica remote = remotes.get(index);
+                    context.remoteRegions.call(
+                            remote.region(),
+                            new RemoteCall.DescribeReplica(
+                                    GlobalChanges.target(listed.table(), remote)),
                             _ -> {
-                                reached.add(peer.id());
+                                reached.add(remote.id());
                                 done.run();
                             },
                             _ -> done.run());

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * and to delete mappings. It invokes nothing, so a process that knows the function takes the lease
  * from it at once.
  *
- * <p>A holder can {@linkplain #pass pass} a lease on by writing another process into it. That one
- * claims it, or frees it if it does not know the function. No third process takes it meanwhile.
+ * <p>A holder can {@linkplain #transfer pass} a lease on by writing another process into it. That
+ * one claims it, or frees it if it does not know the function. No third process takes it meanwhile.
  */
 public final class Leases {
     static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(6);
@@ -50,7 +50,7 @@ public final class Leases {
     private static final long PRECEDENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** A process whose beat has stood still for so long is passed no lease. */
-    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int WRITES_PER_ROUND_MAX = 256;
     private static final String PARTITION = "leases";
@@ -58,11 +58,11 @@ public final class Leases {
 
     private record Lease(String holder, String token, boolean knowsFunction) {}
 
-    private record Sighting(long beat, long sinceNanos) {}
+    private record SeenHeartbeat(long heartbeat, long sinceNanos) {}
 
     private final ConsumerPort port;
     private final ConsumerTable table;
-    private final String runId;
+    private final String incarnationId;
     private final String partition;
     private final Map<String, Lease> held = new TreeMap<>();
 
@@ -70,30 +70,30 @@ public final class Leases {
     private final Map<String, String> successors = new TreeMap<>();
 
     private Map<String, Lease> leases = new TreeMap<>();
-    private Map<String, Sighting> processes = new TreeMap<>();
+    private Map<String, SeenHeartbeat> processes = new TreeMap<>();
     private Map<String, Long> freeSinceNanos = new TreeMap<>();
 
     /** Empty while this process has no item. */
     private String id = "";
 
     /** Makes ids, beats and tokens unique. */
-    private long count;
+    private long sequence;
 
     private long validUntilNanos;
 
     /** The writes of the round that have not ended. */
     private int writes;
 
-    public Leases(ConsumerPort port, ConsumerTable table, String runId) {
-        this(port, table, runId, PARTITION);
+    public Leases(ConsumerPort port, ConsumerTable table, String incarnationId) {
+        this(port, table, incarnationId, PARTITION);
     }
 
     /** Keeps leases of another kind, under a partition key of their own. */
-    public Leases(ConsumerPort port, ConsumerTable table, String runId, String partition) {
+    public Leases(ConsumerPort port, ConsumerTable table, String incarnationId, String partition) {
         this.partition = partition;
         this.port = port;
         this.table = table;
-        this.runId = runId;
+        this.incarnationId = incarnationId;
     }
 
     public String id() {
@@ -127,7 +127,7 @@ public final class Leases {
     /** Returns the other processes that send beats, in a ring that starts after this one. */
     public List<String> otherProcesses() {
         return processes.entrySet().stream()
-                .filter(each -> port.nowNanos() - each.getValue().sinceNanos() < SILENT_NANOS)
+                .filter(each -> port.nowNanos() - each.getValue().sinceNanos() < UNRESPONSIVE_NANOS)
                 .map(Map.Entry::getKey)
                 .filter(process -> !process.equals(id))
                 .sorted(Comparator.comparing(process -> process.compareTo(id) < 0))
@@ -148,7 +148,7 @@ public final class Leases {
     }
 
     /** Stops holding a lease, which the next round passes on. No call of the function may run. */
-    public void pass(String function, String successor) {
+    public void transfer(String function, String successor) {
         if (held.remove(function) != null) {
             successors.put(function, successor);
         }
@@ -160,7 +160,7 @@ public final class Leases {
      * @param wanted tells, whenever it is asked, the functions whose leases are needed, and whether
      *     this process knows them
      */
-    public void round(Supplier<Map<String, Boolean>> wanted, Runnable done) {
+    public void refresh(Supplier<Map<String, Boolean>> wanted, Runnable done) {
         if (id.isEmpty() && wanted.get().isEmpty()) {
             done.run();
             return;
@@ -170,19 +170,19 @@ public final class Leases {
                     processes.clear(); // The others may be unable to send their beats too.
                     done.run();
                 };
-        Consumer<List<Item>> found = items -> act(items, wanted, done);
-        beat(() -> read(Optional.empty(), new ArrayList<>(), found, failed), failed);
+        Consumer<List<Item>> found = items -> reconcile(items, wanted, done);
+        sendHeartbeat(() -> read(Optional.empty(), new ArrayList<>(), found, failed), failed);
     }
 
-    private void beat(Runnable then, Consumer<ApiError> failed) {
-        String next = id.isEmpty() ? runId + "/" + ++count : id;
+    private void sendHeartbeat(Runnable then, Consumer<ApiError> failed) {
+        String next = id.isEmpty() ? incarnationId + "/" + ++sequence : id;
         long sentNanos = port.nowNanos();
         table.write(
                 new Write(
                         ItemKey.ofProcess(partition, next),
                         "SET #beat = :beat",
                         id.isEmpty() ? "attribute_not_exists(#beat)" : "#beat <= :beat",
-                        Map.of(":beat", value(++count))),
+                        Map.of(":beat", value(++sequence))),
                 () -> {
                     id = next;
                     validUntilNanos = sentNanos + VALID_NANOS;
@@ -221,9 +221,10 @@ public final class Leases {
     }
 
     /** The processes sort after the leases, so a holder that is missing among them is gone. */
-    private void act(List<Item> items, Supplier<Map<String, Boolean>> wishes, Runnable done) {
+    private void reconcile(
+            List<Item> items, Supplier<Map<String, Boolean>> wantedLeases, Runnable done) {
         leases = new TreeMap<>();
-        Map<String, Sighting> seen = new TreeMap<>();
+        Map<String, SeenHeartbeat> seen = new TreeMap<>();
         for (Item item : items) {
             String key = ItemKey.of(item).sort();
             if (key.startsWith(FUNCTION)) {
@@ -232,17 +233,17 @@ public final class Leases {
                 leases.put(key.substring(FUNCTION.length()), lease);
             } else {
                 String process = key.substring(ItemKey.PROCESS.length());
-                Sighting now = new Sighting(number(item, "beat"), port.nowNanos());
-                Sighting before = processes.getOrDefault(process, now);
-                seen.put(process, before.beat() == now.beat() ? before : now);
+                SeenHeartbeat now = new SeenHeartbeat(number(item, "beat"), port.nowNanos());
+                SeenHeartbeat before = processes.getOrDefault(process, now);
+                seen.put(process, before.heartbeat() == now.heartbeat() ? before : now);
             }
         }
         processes = seen;
         held.entrySet().removeIf(own -> !own.getValue().equals(leases.get(own.getKey())));
-        Map<String, Boolean> wanted = wishes.get();
+        Map<String, Boolean> wanted = wantedLeases.get();
         writes = 1;
         expireProcesses(done);
-        passOn(done);
+        writeTransfers(done);
         claim(wanted, done);
         release(wanted, done);
         if (wanted.isEmpty()) {
@@ -255,9 +256,10 @@ public final class Leases {
     private void expireProcesses(Runnable done) {
         processes.forEach((process, seen) -> {
             if (port.nowNanos() - seen.sinceNanos() >= EXPIRY_NANOS) {
-                Map<String, AttributeValue> beat = Map.of(":beat", value(seen.beat()));
+                Map<String, AttributeValue> heartbeat = Map.of(":beat", value(seen.heartbeat()));
                 write(
-                        Write.delete(ItemKey.ofProcess(partition, process), "#beat = :beat", beat),
+                        Write.delete(
+                                ItemKey.ofProcess(partition, process), "#beat = :beat", heartbeat),
                         () -> {},
                         done);
             }
@@ -269,11 +271,11 @@ public final class Leases {
     }
 
     /** If the write fails, the next round claims the lease again. */
-    private void passOn(Runnable done) {
+    private void writeTransfers(Runnable done) {
         successors.forEach((function, successor) -> {
             Lease lease = leases.get(function);
             if (lease != null && lease.holder().equals(id) && exists(successor)) {
-                Lease next = new Lease(successor, id + "/" + ++count, true);
+                Lease next = new Lease(successor, id + "/" + ++sequence, true);
                 leases.put(function, next);
                 write(replacement(function, lease, next), () -> {}, done);
             }
@@ -296,7 +298,7 @@ public final class Leases {
                 claims = knows || port.nowNanos() - sinceNanos >= PRECEDENCE_NANOS;
             }
             if (claims && writes < WRITES_PER_ROUND_MAX) {
-                replace(function, lease, new Lease(id, id + "/" + ++count, knows), done);
+                replace(function, lease, new Lease(id, id + "/" + ++sequence, knows), done);
             }
         });
         freeSinceNanos = free;
@@ -323,9 +325,10 @@ public final class Leases {
     private void release(Map<String, Boolean> wanted, Runnable done) {
         held.keySet().retainAll(wanted.keySet());
         leases.forEach((function, lease) -> {
-            boolean isPassedHere = lease.holder().equals(id) && !lease.token().startsWith(id + "/");
+            boolean isTransferredHere =
+                    lease.holder().equals(id) && !lease.token().startsWith(id + "/");
             boolean keeps =
-                    isPassedHere
+                    isTransferredHere
                             ? wanted.getOrDefault(function, false)
                             : wanted.containsKey(function);
             if (!keeps && !isTaken(lease) && writes < WRITES_PER_ROUND_MAX) {

@@ -150,7 +150,7 @@ public final class ShardReader {
         LongConsumer ended =
                 lsn -> {
                     endLsn = lsn;
-                    long lost = lsn < StreamBounds.UNTOLD ? Math.max(0, lsn - afterLsn) : 1;
+                    long lost = lsn < StreamBounds.UNKNOWN_END ? Math.max(0, lsn - afterLsn) : 1;
                     then.accept(new Page(List.of(), Cursor.END, lost, 0));
                 };
         findOldest(

@@ -122,7 +122,7 @@ public final class StreamFollower {
         listsAgain = isListing;
         if (!isListing && !isClosed) {
             isListing = true;
-            listPage(new Lineage(), Optional.empty(), true);
+            listPage(new ShardLineage(), Optional.empty(), true);
         }
     }
 
@@ -130,7 +130,7 @@ public final class StreamFollower {
      * @param wasDisabled whether all pages so far have shown a disabled stream, so that no shard
      *     can have been added meanwhile
      */
-    private void listPage(Lineage lineage, Optional<String> after, boolean wasDisabled) {
+    private void listPage(ShardLineage lineage, Optional<String> after, boolean wasDisabled) {
         source.run(
                 new DescribeStreamRequest(
                         source.streamArn(),
@@ -148,19 +148,19 @@ public final class StreamFollower {
                     if (page.lastEvaluatedShardId().isPresent() && !isClosed) {
                         listPage(lineage, page.lastEvaluatedShardId(), isDisabled);
                     } else {
-                        take(lineage, isDisabled);
+                        onListed(lineage, isDisabled);
                     }
                 },
                 error -> {
                     if (error instanceof ApiError.ResourceNotFound) {
-                        take(new Lineage(), true);
+                        onListed(new ShardLineage(), true);
                     } else {
                         fail(error);
                     }
                 });
     }
 
-    private void take(Lineage lineage, boolean isDisabled) {
+    private void onListed(ShardLineage lineage, boolean isDisabled) {
         if (isClosed) {
             return;
         }
@@ -174,7 +174,7 @@ public final class StreamFollower {
     }
 
     /** Passes over the shards that have no record left, one generation in each round. */
-    private void findStarts(Lineage lineage, boolean isDisabled) {
+    private void findStarts(ShardLineage lineage, boolean isDisabled) {
         cursors.keySet().removeIf(id -> !lineage.has(id));
         List<Cursor> starts = startsAtLatest ? lineage.leaves() : lineage.next(cursors);
         if (startsAtLatest) { // A shard may have got children since an earlier round.
@@ -194,7 +194,7 @@ public final class StreamFollower {
                         return;
                     }
                     if (errors.isEmpty()) {
-                        take(lineage, isDisabled);
+                        onListed(lineage, isDisabled);
                     } else {
                         fail(errors.getFirst());
                     }
@@ -220,11 +220,11 @@ public final class StreamFollower {
         }
     }
 
-    private void follow(Lineage lineage, boolean isDisabled) {
-        passUnlisted(lineage);
+    private void follow(ShardLineage lineage, boolean isDisabled) {
+        skipUnlisted(lineage);
         lineage.next(cursors).forEach(start -> cursors.put(start.shardId(), start));
         Set<String> ancestors = lineage.ancestorsOf(cursors.keySet());
-        ancestors.forEach(id -> replace(id, lineage));
+        ancestors.forEach(id -> retireAncestor(id, lineage));
         readers.keySet().retainAll(cursors.keySet());
         for (Cursor cursor : cursors()) {
             String id = cursor.shardId();
@@ -264,7 +264,7 @@ public final class StreamFollower {
      * The unlisted shards that follow a finished one are read as one, under the last one's name.
      * Those of a partition that was split off meanwhile are lost, since their order is unknown.
      */
-    private void passUnlisted(Lineage lineage) {
+    private void skipUnlisted(ShardLineage lineage) {
         List<Cursor> unlisted =
                 cursors().stream().filter(cursor -> !lineage.has(cursor.shardId())).toList();
         if (unlisted.isEmpty()) {
@@ -298,7 +298,7 @@ public final class StreamFollower {
     }
 
     /** A shard is listed again with a rest, after its children, if a wrong clock has hidden it. */
-    private void replace(String ancestor, Lineage lineage) {
+    private void retireAncestor(String ancestor, ShardLineage lineage) {
         Cursor cursor = cursors.remove(ancestor);
         if (cursor != null && !cursor.isAtEnd()) {
             long endLsn = lineage.successorOf(ancestor).map(Cursor::lowestLsn).orElse(0L);

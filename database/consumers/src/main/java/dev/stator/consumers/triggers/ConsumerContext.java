@@ -23,8 +23,8 @@ record ConsumerContext(
         RequestPort requests,
         FunctionPort functions,
         DeliveryMemory memory,
-        Turns.Memory calls,
-        Turns buckets,
+        CallLimiter.Memory calls,
+        CallLimiter buckets,
         FilterBudget filters) {
 
     /**

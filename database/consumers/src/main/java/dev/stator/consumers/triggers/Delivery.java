@@ -48,8 +48,8 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
 
     private final ConsumerContext context;
     private final Mapping mapping;
-    private final Totals totals;
-    private final HeldFunction function;
+    private final DeliveryTotals totals;
+    private final LeasedFunction function;
     private final boolean knowsFunction;
     private final FunctionPort.Encoder encoder;
     private final DeliveryMemory.Share memory;
@@ -61,11 +61,11 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     private final Map<Long, String> shardsByGroup = new TreeMap<>();
 
     /** What the last delivery has left to the shards that are not open yet. */
-    private final List<Retry> inherited;
+    private final List<BatchRetry> inherited;
 
     private final Set<String> divided = new TreeSet<>();
-    private final ReadyLanes forFunction;
-    private final ReadyLanes forBucket;
+    private final ReadyQueues forFunction;
+    private final ReadyQueues forBucket;
 
     /** The calls that still hold their events, the oldest first. */
     private final SequencedSet<Upload> uploads = new LinkedHashSet<>();
@@ -91,26 +91,26 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     private boolean hasEnded;
 
     /** The lanes that wait for a turn. Together they are one taker. */
-    private static final class ReadyLanes implements Turns.Taker {
-        private final SequencedSet<Lane> lanes = new LinkedHashSet<>();
-        private final Turns turns;
+    private static final class ReadyQueues implements CallLimiter.Caller {
+        private final SequencedSet<DeliveryQueue> queues = new LinkedHashSet<>();
+        private final CallLimiter limiter;
         private final boolean givesUp;
 
-        ReadyLanes(Turns turns, boolean givesUp) {
-            this.turns = turns;
+        ReadyQueues(CallLimiter limiter, boolean givesUp) {
+            this.limiter = limiter;
             this.givesUp = givesUp;
         }
 
-        void add(Lane lane) {
-            if (lanes.add(lane)) {
-                turns.await(this);
+        void add(DeliveryQueue queue) {
+            if (queues.add(queue)) {
+                limiter.await(this);
             }
         }
 
         @Override
-        public boolean takeTurn(Runnable ended) {
-            while (!lanes.isEmpty()) {
-                if (lanes.removeFirst().start(givesUp, ended)) {
+        public boolean usePermit(Runnable ended) {
+            while (!queues.isEmpty()) {
+                if (queues.removeFirst().start(givesUp, ended)) {
                     return true;
                 }
             }
@@ -122,8 +122,8 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         final long startNanos = port().nowNanos();
         long bytes;
         long heldNanos;
-        boolean isCutOff;
-        Runnable cutOff = () -> {};
+        boolean isAborted;
+        Runnable abort = () -> {};
 
         /** Returns for how long it has held its event. */
         long nanos() {
@@ -144,12 +144,16 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     }
 
     /** What a delivery continues from. */
-    record Start(Mapping mapping, List<Cursor> cursors, List<Retry> retries, Totals totals) {}
+    record Start(
+            Mapping mapping,
+            List<Cursor> cursors,
+            List<BatchRetry> retries,
+            DeliveryTotals totals) {}
 
     /**
      * @param changed is run when it has started, has ended, or is drained
      */
-    Delivery(ConsumerContext context, Start start, HeldFunction function, Runnable changed) {
+    Delivery(ConsumerContext context, Start start, LeasedFunction function, Runnable changed) {
         this.context = context;
         this.mapping = start.mapping();
         this.totals = start.totals();
@@ -164,14 +168,16 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
                         : _ -> Optional.of(Bytes.EMPTY);
         memory = context.memory().new Share(this);
         filterBudget = context.filters().shareOf(mapping.accountId());
-        forFunction = new ReadyLanes(function.turns, false);
+        forFunction = new ReadyQueues(function.limiter, false);
         boolean hasBucket = mapping.settings().failureDestination().isPresent();
         forBucket =
-                new ReadyLanes(
+                new ReadyQueues(
                         hasBucket
                                 ? context.buckets()
-                                : new Turns(
-                                        () -> 1, new Turns.Memory(Long.MAX_VALUE / 2), () -> {}),
+                                : new CallLimiter(
+                                        () -> 1,
+                                        new CallLimiter.Memory(Long.MAX_VALUE / 2),
+                                        () -> {}),
                         true);
         start.cursors().stream()
                 .filter(cursor -> cursor.lsns().size() > 1)
@@ -189,12 +195,12 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     void close() {
         isClosed = true;
         follower.close();
-        forFunction.turns.leave(forFunction);
-        forBucket.turns.leave(forBucket);
+        forFunction.limiter.leave(forFunction);
+        forBucket.limiter.leave(forBucket);
         shards.values().forEach(ShardDelivery::close);
         starved.clear();
         memory.stopWaiting();
-        function.cleared(this);
+        function.clearFailures(this);
     }
 
     boolean isDrained() {
@@ -218,8 +224,8 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         return follower.cursors();
     }
 
-    List<Retry> retries() {
-        List<Retry> all = new ArrayList<>(inherited);
+    List<BatchRetry> retries() {
+        List<BatchRetry> all = new ArrayList<>(inherited);
         shards.values().forEach(shard -> all.addAll(shard.retries()));
         return all;
     }
@@ -246,13 +252,13 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         if (!function.hasStalledCall(nowNanos)) {
             return Optional.empty();
         }
-        for (HeldFunction.Call call : function.calls) {
+        for (LeasedFunction.Call call : function.calls) {
             long nanos = nowNanos - call.startNanos;
-            if (nanos >= HeldFunction.STALLED_NANOS && call.mappingUuid.equals(mapping.uuid())) {
+            if (nanos >= LeasedFunction.STALLED_NANOS && call.mappingUuid.equals(mapping.uuid())) {
                 return Optional.of("Function call" + context.fromHere() + unanswered(nanos));
             }
         }
-        if (!isStalled || forFunction.lanes.isEmpty()) {
+        if (!isStalled || forFunction.queues.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(
@@ -264,7 +270,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     /** The time is rounded down, since each change of the result is a write. */
     private static String unanswered(long nanos) {
         long minutes = TimeUnit.NANOSECONDS.toMinutes(nanos);
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(HeldFunction.STALLED_NANOS);
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(LeasedFunction.STALLED_NANOS);
         return " has had no answer for over " + (minutes > 0 ? minutes + " min" : seconds + " s");
     }
 
@@ -278,7 +284,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
 
     /** Gives up memory that others need, and tries again to get what others have released. */
     void tick() {
-        boolean waits = calls > 0 || !forFunction.lanes.isEmpty() || !forBucket.lanes.isEmpty();
+        boolean waits = calls > 0 || !forFunction.queues.isEmpty() || !forBucket.queues.isEmpty();
         isStalled = waits && wasWaiting;
         wasWaiting = waits;
         starvedTicks = memory.isWaiting() ? starvedTicks + 1 : 0;
@@ -288,18 +294,19 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
             follower.list();
         }
         if (!knowsFunction && mapping.settings().isEnabled() && oldestAgeMillis() > 0) {
-            obstructed(port().nowNanos()); // Another router may list the function for this account.
+            noteUnreachable(
+                    port().nowNanos()); // Another router may list the function for this account.
         }
         memory.release(0);
-        if (isStalled && mustGiveWay()) {
+        if (isStalled && mustYieldMemory()) {
             advanceAll();
         }
         released();
     }
 
-    private void obstructed(long startNanos) {
+    private void noteUnreachable(long startNanos) {
         if (!isClosed) {
-            function.obstructed(this, startNanos, port().nowNanos());
+            function.noteUnreachable(this, startNanos, port().nowNanos());
         }
     }
 
@@ -340,7 +347,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
 
     @Override
     public void listed() {
-        solved(follower);
+        clearProblem(follower);
         inherited.clear();
         listedNanos = port().nowNanos();
         totals.unread = follower.unreadEntries().orElse(totals.unread);
@@ -396,7 +403,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         return mapping.settings().filterPatterns().isEmpty() ? 0 : filterBudget.nextPauseNanos();
     }
 
-    int lanesOf(String shardId) {
+    int queueCountOf(String shardId) {
         int wanted = mapping.settings().parallelizationFactor();
         if (wanted > 1 && divided.size() < DIVIDED_SHARDS_MAX) {
             divided.add(shardId);
@@ -442,21 +449,21 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
 
     /** Batches do not wait for their window then. */
     boolean isShortOfMemory() {
-        return !starved.isEmpty() || memory.isInTheWay();
+        return !starved.isEmpty() || memory.blocksOthers();
     }
 
     /** Lanes that cannot send hold no records then. */
-    boolean mustGiveWay() {
-        return memory.mustGiveWay(isStalled);
+    boolean mustYieldMemory() {
+        return memory.mustYieldMemory(isStalled);
     }
 
     @Override
-    public void giveWay(long patienceNanos) {
-        if (!uploads.isEmpty() && uploads.getFirst().nanos() >= patienceNanos) {
-            shards.values().forEach(ShardDelivery::dropQueues);
+    public void yieldMemory(long sendTimeoutNanos) {
+        if (!uploads.isEmpty() && uploads.getFirst().nanos() >= sendTimeoutNanos) {
+            shards.values().forEach(ShardDelivery::dropRecords);
             for (Upload upload : List.copyOf(uploads)) {
-                upload.isCutOff = true;
-                upload.cutOff.run();
+                upload.isAborted = true;
+                upload.abort.run();
                 upload.release();
             }
         }
@@ -480,24 +487,24 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         }
     }
 
-    void awaitTurn(Lane lane, boolean givesUp) {
-        (givesUp ? forBucket : forFunction).add(lane);
+    void awaitPermit(DeliveryQueue queue, boolean givesUp) {
+        (givesUp ? forBucket : forFunction).add(queue);
     }
 
     /** Returns how much a call may hold for its batch. */
-    long roomBytes(boolean givesUp) {
-        return (givesUp ? forBucket : forFunction).turns.roomBytes();
+    long batchBytesMax(boolean givesUp) {
+        return (givesUp ? forBucket : forFunction).limiter.batchBytesMax();
     }
 
     /** Counts a call until the returned task is run, which also ends its turn. */
-    Runnable beginCall(boolean givesUp, long batchBytes, Runnable turnEnded) {
-        Turns turns = (givesUp ? forBucket : forFunction).turns;
+    Runnable beginCall(boolean givesUp, long batchBytes, Runnable releasePermit) {
+        CallLimiter limiter = (givesUp ? forBucket : forFunction).limiter;
         long bytes = batchBytes + context.functions().callBytes(mapping);
         calls++;
-        turns.hold(bytes);
+        limiter.hold(bytes);
         return () -> {
-            turns.hold(-bytes);
-            callEnded(turnEnded);
+            limiter.hold(-bytes);
+            callEnded(releasePermit);
         };
     }
 
@@ -508,7 +515,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         Upload upload = new Upload();
         upload.bytes = heldBytes;
         uploads.add(upload);
-        HeldFunction.Call call = new HeldFunction.Call(mapping.uuid(), port().nowNanos());
+        LeasedFunction.Call call = new LeasedFunction.Call(mapping.uuid(), port().nowNanos());
         function.calls.add(call);
         Consumer<Invocation> ended =
                 invocation -> {
@@ -521,15 +528,15 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
                             function.answered();
                         }
                         memory.noteAnswered(upload.nanos());
-                    } else if (upload.isCutOff) {
-                        memory.noteCutOff(upload.nanos());
+                    } else if (upload.isAborted) {
+                        memory.noteAborted(upload.nanos());
                     } else {
-                        function.obstructed(function, call.startNanos, port().nowNanos());
+                        function.noteUnreachable(function, call.startNanos, port().nowNanos());
                     }
                     totals.invocations++;
                     then.accept(invocation);
                 };
-        upload.cutOff = context.functions().invoke(mapping, records, upload::sent, ended);
+        upload.abort = context.functions().invoke(mapping, records, upload::sent, ended);
     }
 
     /** Gives a batch up once the bucket has it. The outcome is the cause of a failure. */
@@ -540,9 +547,9 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
                     if (failure.isEmpty()) {
                         totals.givenUp += batch.records().size();
                         warnOf(batch);
-                        function.cleared(this);
+                        function.clearFailures(this);
                     } else {
-                        obstructed(startNanos);
+                        noteUnreachable(startNanos);
                     }
                     then.accept(failure);
                 };
@@ -603,15 +610,15 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         port().warn("event source mapping " + mapping.uuid() + " of table " + table + " " + what);
     }
 
-    void hasProblem(Object holder, String problem) {
-        problems.putLast(holder, problem);
+    void setProblem(Object source, String problem) {
+        problems.putLast(source, problem);
     }
 
-    void unreadable(Object holder, ApiError error) {
-        hasProblem(holder, "The stream cannot be read: " + error.message());
+    void unreadable(Object source, ApiError error) {
+        setProblem(source, "The stream cannot be read: " + error.message());
     }
 
-    void solved(Object holder) {
-        problems.remove(holder);
+    void clearProblem(Object source) {
+        problems.remove(source);
     }
 }

@@ -24,43 +24,43 @@ final class DeliveryMemory {
      * The time for taking an event that a mapping with prompt answers gets. Functions that stall
      * together hold up the line for this long, once for each time that their records fill the pool.
      */
-    private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SEND_TIMEOUT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long PATIENCE_NANOS_MAX = PATIENCE_NANOS_MIN << 9;
+    private static final long SEND_TIMEOUT_NANOS_MAX = SEND_TIMEOUT_NANOS_MIN << 9;
 
     /** From here on it uses the smaller pool. One cut after prompt answers may be bad luck. */
-    private static final long SLOW_NANOS = PATIENCE_NANOS_MIN << 2;
+    private static final long SLOW_NANOS = SEND_TIMEOUT_NANOS_MIN << 2;
 
-    private static final long RELIEF_NANOS = PATIENCE_NANOS_MIN / 4;
+    private static final long RECLAIM_NANOS = SEND_TIMEOUT_NANOS_MIN / 4;
 
     /** Keeps the equal shares small while more mappings may come. */
     private static final int SHARES_MIN = 8;
 
     /** A record up to this size comes with the answer to a read that has waited for it. */
-    private static final int WAIT_BYTES = 4 << 10;
+    private static final int LONG_POLL_BYTES = 4 << 10;
 
     interface Owner {
         /** Repeats the reservations that were refused. */
         void memoryReleased();
 
         /** Drops what it cannot send, and cuts off the calls that have been sending for so long. */
-        void giveWay(long patienceNanos);
+        void yieldMemory(long sendTimeoutNanos);
     }
 
     private final ConsumerPort port;
     private final long sixteenthBytes;
-    private final Pool prompt;
+    private final Pool fast;
     private final Pool slow;
     private long equalBytes;
-    private long freeWaitBytes;
+    private long freeLongPollBytes;
     private long heldBytes;
-    private long tickets;
+    private long lastWaitOrder;
 
     DeliveryMemory(ConsumerPort port, long totalBytes) {
         this.port = port;
         sixteenthBytes = totalBytes / 16;
-        freeWaitBytes = sixteenthBytes;
-        prompt = new Pool(10 * sixteenthBytes);
+        freeLongPollBytes = sixteenthBytes;
+        fast = new Pool(10 * sixteenthBytes);
         slow = new Pool(2 * sixteenthBytes);
         divideAmong(0);
     }
@@ -76,8 +76,8 @@ final class DeliveryMemory {
     private final class Pool {
         private final NavigableSet<Share> waiting =
                 new TreeSet<>(
-                        Comparator.<Share>comparingLong(share -> share.patienceNanos)
-                                .thenComparingLong(share -> share.ticket));
+                        Comparator.<Share>comparingLong(share -> share.sendTimeoutNanos)
+                                .thenComparingLong(share -> share.waitOrder));
         private final SequencedSet<Share> holders = new LinkedHashSet<>();
         private final long totalBytes;
         private long takenBytes;
@@ -87,23 +87,23 @@ final class DeliveryMemory {
             this.totalBytes = totalBytes;
         }
 
-        void relieveSoon() {
+        void scheduleReclaim() {
             if (!hasTimer && !waiting.isEmpty()) {
                 hasTimer = true;
-                port.after(RELIEF_NANOS, this::relieve);
+                port.after(RECLAIM_NANOS, this::reclaim);
             }
         }
 
-        private void relieve() {
+        private void reclaim() {
             hasTimer = false;
             for (Share holder : List.copyOf(holders)) {
                 if (!waiting.isEmpty()) {
-                    holder.owner.giveWay(
-                            Math.min(holder.patienceNanos, waiting.first().patienceNanos));
+                    holder.owner.yieldMemory(
+                            Math.min(holder.sendTimeoutNanos, waiting.first().sendTimeoutNanos));
                 }
             }
             serve();
-            relieveSoon();
+            scheduleReclaim();
         }
 
         void serve() {
@@ -118,7 +118,7 @@ final class DeliveryMemory {
     /** What one mapping holds. */
     final class Share {
         private final Owner owner;
-        private Pool pool = prompt;
+        private Pool pool = fast;
         private long ownBytes;
 
         /** The part of them that is from the pool. */
@@ -128,10 +128,10 @@ final class DeliveryMemory {
          * How long its calls may take for their events while another mapping waits. It starts
          * behind those that have had answers.
          */
-        private long patienceNanos = 2 * PATIENCE_NANOS_MIN;
+        private long sendTimeoutNanos = 2 * SEND_TIMEOUT_NANOS_MIN;
 
         /** Its place in the line; zero if it does not wait. */
-        private long ticket;
+        private long waitOrder;
 
         Share(Owner owner) {
             this.owner = owner;
@@ -148,10 +148,10 @@ final class DeliveryMemory {
                     return limit;
                 }
             }
-            if (ownBytes == 0 && ticket == 0) {
-                ticket = ++tickets;
+            if (ownBytes == 0 && waitOrder == 0) {
+                waitOrder = ++lastWaitOrder;
                 pool.waiting.add(this);
-                pool.relieveSoon();
+                pool.scheduleReclaim();
             }
             return 0;
         }
@@ -183,7 +183,7 @@ final class DeliveryMemory {
                 pool.holders.add(this);
             } else if (!pool.waiting.contains(this)) {
                 pool.holders.remove(this);
-                pool = patienceNanos < SLOW_NANOS ? prompt : slow;
+                pool = sendTimeoutNanos < SLOW_NANOS ? fast : slow;
             }
         }
 
@@ -192,39 +192,39 @@ final class DeliveryMemory {
          * small one fits into the buffers of a connection that nobody reads.
          */
         void noteAnswered(long sendNanos) {
-            while (patienceNanos > PATIENCE_NANOS_MIN && sendNanos < patienceNanos / 2) {
-                setPatience(patienceNanos / 2);
+            while (sendTimeoutNanos > SEND_TIMEOUT_NANOS_MIN && sendNanos < sendTimeoutNanos / 2) {
+                setSendTimeout(sendTimeoutNanos / 2);
             }
         }
 
         /**
          * A cut before its own time does not count, or it would stay behind its equals for ever.
          */
-        void noteCutOff(long sendNanos) {
-            if (sendNanos >= patienceNanos && patienceNanos < PATIENCE_NANOS_MAX) {
-                setPatience(2 * patienceNanos);
+        void noteAborted(long sendNanos) {
+            if (sendNanos >= sendTimeoutNanos && sendTimeoutNanos < SEND_TIMEOUT_NANOS_MAX) {
+                setSendTimeout(2 * sendTimeoutNanos);
             }
         }
 
-        private void setPatience(long nanos) {
+        private void setSendTimeout(long nanos) {
             boolean waits = pool.waiting.remove(this);
-            patienceNanos = nanos;
+            sendTimeoutNanos = nanos;
             release(0);
             if (waits) {
                 pool.waiting.add(this);
-                pool.relieveSoon();
+                pool.scheduleReclaim();
             }
         }
 
         /** Returns the bytes that a waiting read may bring; zero while too many others wait. */
-        int reserveWait() {
-            int bytes = freeWaitBytes < WAIT_BYTES ? 0 : WAIT_BYTES;
-            freeWaitBytes -= bytes;
+        int reserveLongPoll() {
+            int bytes = freeLongPollBytes < LONG_POLL_BYTES ? 0 : LONG_POLL_BYTES;
+            freeLongPollBytes -= bytes;
             return bytes;
         }
 
-        void releaseWait(int bytes) {
-            freeWaitBytes += bytes;
+        void releaseLongPoll(int bytes) {
+            freeLongPollBytes += bytes;
         }
 
         void serveWaiting() {
@@ -232,23 +232,23 @@ final class DeliveryMemory {
         }
 
         boolean isWaiting() {
-            return ticket != 0;
+            return waitOrder != 0;
         }
 
         void stopWaiting() {
-            if (ticket != 0) {
+            if (waitOrder != 0) {
                 pool.waiting.remove(this);
-                ticket = 0;
+                waitOrder = 0;
             }
         }
 
         /** Mappings whose functions stall give way before anyone has to wait. */
-        boolean mustGiveWay(boolean isStalled) {
+        boolean mustYieldMemory(boolean isStalled) {
             return !pool.waiting.isEmpty() || (isStalled && pool.takenBytes > pool.totalBytes / 4);
         }
 
-        boolean isInTheWay() {
-            return pooledBytes > 0 && mustGiveWay(false);
+        boolean blocksOthers() {
+            return pooledBytes > 0 && mustYieldMemory(false);
         }
     }
 }

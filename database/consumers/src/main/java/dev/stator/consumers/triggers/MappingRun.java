@@ -55,7 +55,7 @@ final class MappingRun {
     private final ConsumerTable table;
     private final String holder;
     private final FencedCheckpoint checkpoint;
-    private final HeldFunction function;
+    private final LeasedFunction function;
     private final Runnable whenDone;
     private StoredMapping wanted;
     private boolean isLeaving;
@@ -74,13 +74,13 @@ final class MappingRun {
     private long savedInvocations;
     private long savedUnread;
     private long savedAtNanos;
-    private Totals totals = new Totals(MappingProgress.NONE);
+    private DeliveryTotals totals = new DeliveryTotals(MappingProgress.NONE);
     private long appliedRevision;
     private Optional<String> stopReason = Optional.empty();
     private List<Cursor> cursors = List.of();
 
     /** Like the cursors, these are the delivery's while there is one. */
-    private List<Retry> retries = List.of();
+    private List<BatchRetry> retries = List.of();
 
     private long retriesRevision;
 
@@ -97,7 +97,7 @@ final class MappingRun {
             ConsumerContext context,
             StoredMapping wanted,
             String holder,
-            HeldFunction function,
+            LeasedFunction function,
             Runnable whenDone) {
         this.context = context;
         this.table = new ConsumerTable(context.requests());
@@ -166,7 +166,7 @@ final class MappingRun {
             checkpoint.release(beginSave(), this::finish, this::failed);
         } else {
             apply();
-            if (appliedRevision > saved.appliedRevision() || (isTick && hasNews())) {
+            if (appliedRevision > saved.appliedRevision() || (isTick && hasChanges())) {
                 checkpoint.save(beginSave(), this::stored, this::failed);
             }
         }
@@ -257,7 +257,7 @@ final class MappingRun {
         saved = stored.progress();
         appliedRevision = saved.appliedRevision();
         stopReason = saved.stopReason();
-        totals = new Totals(saved);
+        totals = new DeliveryTotals(saved);
         cursors = new ArrayList<>();
         if (item.get("checkpoint") instanceof AttributeValue.B(Bytes bytes)) {
             BinaryReader reader = new BinaryReader(bytes);
@@ -269,10 +269,10 @@ final class MappingRun {
                 cursors.add(Cursor.read(reader));
             }
         }
-        Failures past =
+        MappingFailures past =
                 item.get("failures") instanceof AttributeValue.B(Bytes bytes)
-                        ? Failures.decode(bytes)
-                        : Failures.NONE;
+                        ? MappingFailures.decode(bytes)
+                        : MappingFailures.NONE;
         totals.discardedAtMillis = past.discardedAtMillis();
         retries = past.retries();
         retriesRevision = past.revision();
@@ -296,7 +296,7 @@ final class MappingRun {
         return delivery == null ? cursors : delivery.cursors();
     }
 
-    private boolean hasNews() {
+    private boolean hasChanges() {
         return checkpoint.isInDoubt()
                 || !progress().equals(saved)
                 || totals.invocations != savedInvocations
@@ -348,8 +348,9 @@ final class MappingRun {
         all.put("checkpoint", new AttributeValue.B(writer.toBytes()));
         all.put("progress", MappingItems.encode(saved));
         if (context.port().featureLevel() >= FeatureLevel.TRIGGER_HANDOVERS) {
-            List<Retry> open = delivery == null ? retries : delivery.retries();
-            Failures now = new Failures(totals.discardedAtMillis, retriesRevision, open);
+            List<BatchRetry> open = delivery == null ? retries : delivery.retries();
+            MappingFailures now =
+                    new MappingFailures(totals.discardedAtMillis, retriesRevision, open);
             all.put("failures", new AttributeValue.B(now.encode()));
         }
         return all;

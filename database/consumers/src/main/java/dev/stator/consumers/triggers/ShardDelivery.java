@@ -46,7 +46,7 @@ final class ShardDelivery {
     private final Delivery delivery;
     private final ShardReader reader;
     private Cursor cursor;
-    private List<Lane> lanes = List.of();
+    private List<DeliveryQueue> queues = List.of();
 
     /**
      * Where the lanes stop. If their number is to change, they all stop at the most advanced one's
@@ -83,10 +83,10 @@ final class ShardDelivery {
     }
 
     private void divide(List<Long> lsns) {
-        int wanted = delivery.lanesOf(id());
+        int wanted = delivery.queueCountOf(id());
         List<Long> starts = lsns.size() == 1 ? Collections.nCopies(wanted, lsns.getFirst()) : lsns;
         untilLsn = starts.size() == wanted ? Cursor.END : Collections.max(starts);
-        lanes = starts.stream().map(lsn -> new Lane(delivery, this, lsn)).toList();
+        queues = starts.stream().map(lsn -> new DeliveryQueue(delivery, this, lsn)).toList();
     }
 
     String id() {
@@ -102,34 +102,36 @@ final class ShardDelivery {
     }
 
     long oldestMillis() {
-        return lanes.stream().mapToLong(Lane::oldestMillis).reduce(unreadSinceMillis, Math::min);
+        return queues.stream()
+                .mapToLong(DeliveryQueue::oldestMillis)
+                .reduce(unreadSinceMillis, Math::min);
     }
 
-    List<Retry> retries() {
-        List<Retry> all = new ArrayList<>();
-        for (int i = 0; i < lanes.size(); i++) {
-            lanes.get(i).retryAs(lanes.size(), i).ifPresent(all::add);
+    List<BatchRetry> retries() {
+        List<BatchRetry> all = new ArrayList<>();
+        for (int i = 0; i < queues.size(); i++) {
+            queues.get(i).retryAs(queues.size(), i).ifPresent(all::add);
         }
         return all;
     }
 
     /** To be called before the first read. */
-    void resume(Retry retry) {
-        if (retry.lanes() == lanes.size()) {
-            lanes.get(retry.lane()).resume(retry);
+    void resume(BatchRetry retry) {
+        if (retry.queueCount() == queues.size()) {
+            queues.get(retry.queueIndex()).resume(retry);
         }
     }
 
-    void dropQueues() {
-        lanes.forEach(Lane::dropQueue);
+    void dropRecords() {
+        queues.forEach(DeliveryQueue::dropRecords);
     }
 
     /** Reads and starts nothing more. Batches that are under way still advance the cursor. */
     void close() {
         isClosed = true;
-        dropQueues();
-        lanes.forEach(delivery::solved);
-        delivery.solved(this);
+        dropRecords();
+        queues.forEach(delivery::clearProblem);
+        delivery.clearProblem(this);
     }
 
     /** Runs the task later, and then does what has become possible. */
@@ -144,13 +146,13 @@ final class ShardDelivery {
     }
 
     void advance() {
-        Cursor now = new Cursor(id(), lanes.stream().map(Lane::doneLsn).toList());
+        Cursor now = new Cursor(id(), queues.stream().map(DeliveryQueue::doneLsn).toList());
         if (!now.equals(cursor)) {
-            lanes.forEach(Lane::checkProgress);
+            queues.forEach(DeliveryQueue::checkProgress);
             Invariants.check(
                     now.lowestLsn() >= cursor.lowestLsn(), "a cursor never goes back", cursor, now);
             Invariants.check(
-                    !now.isAtEnd() || lanes.stream().allMatch(Lane::isIdle),
+                    !now.isAtEnd() || queues.stream().allMatch(DeliveryQueue::isIdle),
                     "a shard ends when no record is queued or under way",
                     cursor,
                     headLsn);
@@ -161,18 +163,18 @@ final class ShardDelivery {
             return;
         }
         if (now.lowestLsn() >= untilLsn) {
-            lanes.forEach(delivery::solved);
+            queues.forEach(delivery::clearProblem);
             divide(now.lsns());
         }
-        lanes.forEach(Lane::advance);
+        queues.forEach(DeliveryQueue::advance);
         read();
     }
 
     /** Starts a read if a lane wants records. */
     void read() {
         long afterLsn = Cursor.END;
-        for (Lane lane : lanes) {
-            afterLsn = lane.wantsRecords() ? Math.min(afterLsn, lane.readLsn()) : afterLsn;
+        for (DeliveryQueue queue : queues) {
+            afterLsn = queue.wantsRecords() ? Math.min(afterLsn, queue.readLsn()) : afterLsn;
         }
         if (afterLsn == Cursor.END || isClosed || isPaused || isReading) {
             delivery.needsNoMemory(this);
@@ -183,14 +185,14 @@ final class ShardDelivery {
             if (!isWaiting) {
                 isWaiting = true;
                 DeliveryMemory.Share memory = delivery.memory();
-                int bytes = memory.reserveWait();
-                send(new Read(afterLsn, 1, true, bytes), () -> memory.releaseWait(bytes));
+                int bytes = memory.reserveLongPoll();
+                send(new Read(afterLsn, 1, true, bytes), () -> memory.releaseLongPoll(bytes));
             }
         }
     }
 
     private void readPage(long afterLsn) {
-        long wanted = (long) lanes.getFirst().targetRecords() * lanes.size();
+        long wanted = (long) queues.getFirst().targetRecords() * queues.size();
         long fitting = failures > 0 ? 1 : RESERVATION_BYTES_MAX / recordBytes;
         int most = Math.clamp(Math.min(wanted, fitting), 1, GetRecordsRequest.MAX_LIMIT);
         int limit = delivery.reserve(this, most, recordBytes);
@@ -222,15 +224,15 @@ final class ShardDelivery {
                 };
         reader.read(
                 read,
-                page -> answered.accept(() -> take(read, page, sentNanos)),
+                page -> answered.accept(() -> onPage(read, page, sentNanos)),
                 error -> answered.accept(() -> failed(error)));
     }
 
     /** Returns the pause until the next read. */
-    private long take(Read read, Page page, long sentNanos) {
+    private long onPage(Read read, Page page, long sentNanos) {
         failures = 0;
         unreadSinceMillis = Long.MAX_VALUE;
-        delivery.solved(this);
+        delivery.clearProblem(this);
         List<StreamRecord> records = page.records();
         long bytes = records.stream().mapToLong(record -> record.change().sizeBytes()).sum();
         boolean isFull = records.size() == read.limit() || bytes >= LARGE_PAGE_BYTES;
@@ -253,39 +255,40 @@ final class ShardDelivery {
     }
 
     private void distribute(long afterLsn, Page page) {
-        List<Lane> taking = lanes.stream().filter(lane -> lane.takesPage(afterLsn)).toList();
+        List<DeliveryQueue> taking =
+                queues.stream().filter(queue -> queue.takesPage(afterLsn)).toList();
         long toLsn = Math.min(page.toLsn(), untilLsn);
         long trimmedLsn = afterLsn + page.trimmed();
-        if (page.trimmed() > 0 && taking.stream().anyMatch(lane -> lane.readLsn() < trimmedLsn)) {
+        if (page.trimmed() > 0 && taking.stream().anyMatch(queue -> queue.readLsn() < trimmedLsn)) {
             countUpTo(trimmedLsn);
         }
         if (page.trimmed() > 0) {
-            taking.forEach(lane -> lane.accountFor(page.toLsn()));
+            taking.forEach(queue -> queue.accountFor(page.toLsn()));
         }
-        taking.forEach(lane -> countVanished(lane, page));
+        taking.forEach(queue -> countVanished(queue, page));
         for (StreamRecord record : page.records()) {
             long lsn = ShardReader.lsnOf(record);
             seenLsn = Math.max(seenLsn, lsn);
-            Lane lane = laneOf(record);
-            if (lsn > toLsn || lsn <= lane.readLsn() || !taking.contains(lane)) {
+            DeliveryQueue queue = queueOf(record);
+            if (lsn > toLsn || lsn <= queue.readLsn() || !taking.contains(queue)) {
                 continue;
             }
             long pauseNanos = delivery.nextPauseNanos();
             if (pauseNanos > 0) {
                 pause(pauseNanos);
-                lane.postpone(lsn, record.change());
+                queue.postpone(lsn, record.change());
                 toLsn = lsn - 1;
                 break;
             }
-            lane.sees(lsn);
+            queue.noteRead(lsn);
             Optional<Bytes> encoded = delivery.encode(record);
-            if (encoded.isPresent() && !lane.offer(lsn, record.change(), encoded.get())) {
-                recordBytes = (long) encoded.get().size() + Lane.RECORD_OVERHEAD_BYTES;
+            if (encoded.isPresent() && !queue.offer(lsn, record.change(), encoded.get())) {
+                recordBytes = (long) encoded.get().size() + DeliveryQueue.RECORD_OVERHEAD_BYTES;
                 toLsn = lsn - 1;
             }
         }
-        for (Lane lane : taking) {
-            lane.readTo(toLsn);
+        for (DeliveryQueue queue : taking) {
+            queue.readTo(toLsn);
         }
     }
 
@@ -299,32 +302,32 @@ final class ShardDelivery {
     /**
      * Below feature level 11, a node may answer that nothing is missing where a record was seen.
      */
-    private void countVanished(Lane lane, Page page) {
-        long owedLsn = lane.owedLsn();
-        if (owedLsn == Cursor.END) {
+    private void countVanished(DeliveryQueue queue, Page page) {
+        long rereadLsn = queue.rereadLsn();
+        if (rereadLsn == Cursor.END) {
             return;
         }
         long goneLsn =
                 page.records().stream()
                         .mapToLong(ShardReader::lsnOf)
-                        .filter(lsn -> lsn >= owedLsn)
+                        .filter(lsn -> lsn >= rereadLsn)
                         .map(lsn -> lsn - 1)
                         .findFirst()
                         .orElse(page.toLsn());
-        if (goneLsn >= owedLsn) {
+        if (goneLsn >= rereadLsn) {
             countUpTo(goneLsn == Cursor.END ? seenLsn : goneLsn);
-            lane.accountFor(goneLsn);
+            queue.accountFor(goneLsn);
         }
     }
 
     /** Saved cursors depend on this function. */
-    private Lane laneOf(StreamRecord record) {
-        if (lanes.size() == 1) {
-            return lanes.getFirst();
+    private DeliveryQueue queueOf(StreamRecord record) {
+        if (queues.size() == 1) {
+            return queues.getFirst();
         }
         Item keys = record.change().images().keys();
         Bytes hash = KeyHash.of(List.copyOf(keys.attributes().values()));
-        return lanes.get(Math.floorMod(new BinaryReader(hash).readFixed32(), lanes.size()));
+        return queues.get(Math.floorMod(new BinaryReader(hash).readFixed32(), queues.size()));
     }
 
     /** Returns the pause until the next read. */

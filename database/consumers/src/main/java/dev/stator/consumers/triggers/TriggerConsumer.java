@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It runs the mappings of the functions whose {@linkplain Leases lease} it holds. Once a second
  * it looks for changed mappings, sends its heartbeat, and saves the cursors that have moved. It
- * {@linkplain Handovers hands on} a function that it cannot reach.
+ * {@linkplain LeaseTransfers hands on} a function that it cannot reach.
  */
 public final class TriggerConsumer {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -32,11 +32,11 @@ public final class TriggerConsumer {
     private static final long UNSERVED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ConsumerContext context;
-    private final MappingWatch watch;
+    private final MappingMonitor monitor;
     private final Leases leases;
-    private final Handovers handovers;
+    private final LeaseTransfers transfers;
     private final SortedMap<String, MappingRun> runs = new TreeMap<>();
-    private final SortedMap<String, HeldFunction> functions = new TreeMap<>();
+    private final SortedMap<String, LeasedFunction> functions = new TreeMap<>();
 
     /** The concurrency of the functions that have mappings; zero if one is not known here. */
     private final SortedMap<String, Integer> concurrencies = new TreeMap<>();
@@ -53,11 +53,11 @@ public final class TriggerConsumer {
     private boolean hasStopped;
 
     /**
-     * @param runId differs for each run of each process, such as a random UUID
+     * @param incarnationId differs for each run of each process, such as a random UUID
      * @param node the node's name, for the mappings' results; empty if the process is the whole
      *     cluster
      */
-    public record Identity(String runId, Optional<String> node) {}
+    public record Identity(String incarnationId, Optional<String> node) {}
 
     /**
      * @param memoryBytes bounds the encoded records that wait or are being sent. One mapping takes
@@ -69,7 +69,7 @@ public final class TriggerConsumer {
             FunctionPort functions,
             Identity identity,
             long memoryBytes) {
-        Turns.Memory calls = new Turns.Memory(memoryBytes);
+        CallLimiter.Memory calls = new CallLimiter.Memory(memoryBytes);
         context =
                 new ConsumerContext(
                         identity.node(),
@@ -78,12 +78,12 @@ public final class TriggerConsumer {
                         functions,
                         new DeliveryMemory(port, memoryBytes),
                         calls,
-                        new Turns(() -> BUCKET_WRITES_MAX, calls, () -> {}),
+                        new CallLimiter(() -> BUCKET_WRITES_MAX, calls, () -> {}),
                         new FilterBudget(port));
         ConsumerTable table = new ConsumerTable(requests);
-        watch = new MappingWatch(port, new MappingStore(table), this::changed);
-        leases = new Leases(port, table, identity.runId());
-        handovers = new Handovers(port, leases);
+        monitor = new MappingMonitor(port, new MappingStore(table), this::changed);
+        leases = new Leases(port, table, identity.incarnationId());
+        transfers = new LeaseTransfers(port, leases);
     }
 
     public void start() {
@@ -91,9 +91,9 @@ public final class TriggerConsumer {
     }
 
     /** Looks for changed mappings now, rather than within a second. */
-    public void look() {
+    public void refresh() {
         if (stopped == null && context.port().featureLevel() >= FeatureLevel.TRIGGERS) {
-            watch.look();
+            monitor.poll();
         }
     }
 
@@ -112,7 +112,7 @@ public final class TriggerConsumer {
         SortedMap<String, MappingStatus> all = new TreeMap<>();
         runs.forEach((uuid, run) -> run.status().ifPresent(status -> all.put(uuid, status)));
         unservedSinceNanos.forEach((uuid, sinceNanos) -> {
-            StoredMapping stored = watch.mappings().get(uuid);
+            StoredMapping stored = monitor.mappings().get(uuid);
             long nanos = context.port().nowNanos() - sinceNanos;
             long ageMillis = TimeUnit.NANOSECONDS.toMillis(nanos);
             MappingStatus ofRun = all.get(uuid);
@@ -121,7 +121,7 @@ public final class TriggerConsumer {
                     && (ofRun == null || ofRun.oldestAgeMillis() < ageMillis)) {
                 all.put(
                         uuid,
-                        new Totals(stored.progress())
+                        new DeliveryTotals(stored.progress())
                                 .status(stored.mapping(), ageMillis, context.port().wallMillis()));
             }
         });
@@ -129,8 +129,8 @@ public final class TriggerConsumer {
     }
 
     private void noteServed() {
-        unservedSinceNanos.keySet().retainAll(watch.mappings().keySet());
-        watch.mappings()
+        unservedSinceNanos.keySet().retainAll(monitor.mappings().keySet());
+        monitor.mappings()
                 .forEach((uuid, stored) -> {
                     MappingRun run = runs.get(uuid);
                     if ((run != null && run.isRunning())
@@ -159,7 +159,7 @@ public final class TriggerConsumer {
             return;
         }
         context.port().after(TICK_NANOS, this::tick);
-        look();
+        refresh();
         List.copyOf(runs.values()).forEach(MappingRun::tick);
         noteServed();
         startRound();
@@ -176,11 +176,11 @@ public final class TriggerConsumer {
             return;
         }
         isInRound = true;
-        leases.round(
+        leases.refresh(
                 this::wantedLeases,
                 () -> {
                     isInRound = false;
-                    handovers.review(functions);
+                    transfers.review(functions);
                     assign();
                     if (stopped != null && runs.isEmpty() && leases.id().isEmpty()) {
                         hasStopped = true;
@@ -202,15 +202,15 @@ public final class TriggerConsumer {
         functions
                 .entrySet()
                 .removeIf(each ->
-                        each.getValue().turns.isIdle() && !wanted.containsKey(each.getKey()));
+                        each.getValue().limiter.isIdle() && !wanted.containsKey(each.getKey()));
         functions.forEach((name, function) ->
-                wanted.merge(name, !function.turns.isIdle(), Boolean::logicalOr));
+                wanted.merge(name, !function.limiter.isIdle(), Boolean::logicalOr));
         return wanted;
     }
 
     /** Makes the runs match the mappings and the leases. */
     private void assign() {
-        Map<String, StoredMapping> mappings = stopped == null ? watch.mappings() : Map.of();
+        Map<String, StoredMapping> mappings = stopped == null ? monitor.mappings() : Map.of();
         concurrencies.clear();
         for (StoredMapping stored : mappings.values()) {
             Mapping mapping = stored.mapping();
@@ -228,64 +228,65 @@ public final class TriggerConsumer {
                 run.leave();
             }
         }
-        functions.forEach(this::passIfDrained);
+        functions.forEach(this::transferIfDrained);
         mappings.forEach((uuid, stored) -> {
             if (!runs.containsKey(uuid) && mayRun(functionOf(stored.mapping()))) {
                 begin(stored);
             }
         });
         context.memory().divideAmong(runs.size());
-        functions.values().forEach(function -> function.turns.grant());
+        functions.values().forEach(function -> function.limiter.grant());
     }
 
     /**
      * The mappings of a function that leaves run until its last call has ended: it may yet stay.
      */
     private boolean mayRun(String name) {
-        HeldFunction function = functions.get(name);
-        boolean isCalled = function != null && !function.turns.isIdle();
-        return leases.holds(name) && (isCalled || !handovers.isLeaving(name));
+        LeasedFunction function = functions.get(name);
+        boolean isCalled = function != null && !function.limiter.isIdle();
+        return leases.holds(name) && (isCalled || !transfers.isLeaving(name));
     }
 
-    private void passIfDrained(String name, HeldFunction function) {
-        if (isDrained(name) && function.turns.isIdle()) {
-            handovers.takeSuccessor(name).ifPresent(successor -> leases.pass(name, successor));
+    private void transferIfDrained(String name, LeasedFunction function) {
+        if (isDrained(name) && function.limiter.isIdle()) {
+            transfers.takeSuccessor(name).ifPresent(successor -> leases.transfer(name, successor));
             context.port().after(0, this::startRound);
         }
         if (!leases.holds(name)) {
-            function.forgetObstacles();
+            function.resetFailures();
         }
     }
 
     private boolean isDrained(String function) {
-        return handovers.isLeaving(function)
+        return transfers.isLeaving(function)
                 && runs.values().stream()
                         .noneMatch(run -> functionOf(run.mapping()).equals(function));
     }
 
     private void begin(StoredMapping stored) {
         String uuid = stored.mapping().uuid();
-        HeldFunction function = functions.computeIfAbsent(functionOf(stored.mapping()), this::hold);
+        LeasedFunction function =
+                functions.computeIfAbsent(functionOf(stored.mapping()), this::newLeasedFunction);
         MappingRun run = new MappingRun(context, stored, leases.id(), function, () -> ended(uuid));
         runs.put(uuid, run);
         run.follow(stored);
     }
 
-    private HeldFunction hold(String function) {
+    private LeasedFunction newLeasedFunction(String function) {
         Runnable whenIdle =
                 () -> {
-                    if (handovers.isLeaving(function)) {
+                    if (transfers.isLeaving(function)) {
                         context.port().after(0, this::assign);
                     }
                 };
         // The review comes before the call's turn is free, so that no new call delays a move.
-        return new HeldFunction(
-                new Turns(() -> callsMax(function), context.calls(), whenIdle),
-                () -> handovers.review(functions));
+        return new LeasedFunction(
+                new CallLimiter(() -> callsMax(function), context.calls(), whenIdle),
+                () -> transfers.review(functions));
     }
 
     private int callsMax(String function) {
-        return leases.mayInvoke(function) && !handovers.isLeaving(function)
+        return leases.mayInvoke(function) && !transfers.isLeaving(function)
                 ? concurrencies.getOrDefault(function, 0)
                 : 0;
     }

@@ -17,8 +17,8 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.GlobalTableState;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaProgress;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.router.consumertable.RequestPort;
@@ -112,8 +112,8 @@ final class AdminRegions {
         /** All that was done to the world. A part of it, done again, gives an old copy. */
         private final List<Consumer<SmallWorld>> history = new ArrayList<>();
 
-        private final Map<String, PeerAnswer.Description> told = new TreeMap<>();
-        private final Map<String, ReplicaProgress.ToPeer> sent = new TreeMap<>();
+        private final Map<String, RemoteAnswer.Description> told = new TreeMap<>();
+        private final Map<String, ReplicaProgress.ToRemote> sent = new TreeMap<>();
         private Membership membership = new Membership(this, this);
         private String replicaId = "";
 
@@ -184,7 +184,7 @@ final class AdminRegions {
 
         private ReplicaProgress progress() {
             return ReplicaProgress.NONE
-                    .withPeers(List.copyOf(sent.values()))
+                    .withRemotes(List.copyOf(sent.values()))
                     .withTerms(List.of(new ReplicaProgress.Term(term, saves)))
                     .withEpoch(epoch);
         }
@@ -204,16 +204,16 @@ final class AdminRegions {
                 told.clear();
                 sent.clear();
             }
-            for (GlobalTable.Replica peer : global().peers()) {
+            for (GlobalTable.Replica peer : global().remotes()) {
                 call(
                         peer.region(),
-                        new PeerCall.DescribeReplica(GlobalChanges.target(table, peer)),
+                        new RemoteCall.DescribeReplica(GlobalChanges.target(table, peer)),
                         answer -> {
                             told.put(peer.id(), answer);
-                            if (answer instanceof PeerAnswer.Replica && !isStalled) {
+                            if (answer instanceof RemoteAnswer.Replica && !isStalled) {
                                 sent.put(
                                         peer.id(),
-                                        ReplicaProgress.ToPeer.of(peer.id())
+                                        ReplicaProgress.ToRemote.of(peer.id())
                                                 .withIsSeeded(true)
                                                 .withArrivedUpToMillis(wallMillis())
                                                 .withArrivedUpToSaves(saves));
@@ -303,8 +303,11 @@ final class AdminRegions {
         }
 
         @Override
-        public <R extends PeerAnswer> void call(
-                String region, PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
+        public <R extends RemoteAnswer> void call(
+                String region,
+                RemoteCall<R> call,
+                Consumer<R> answered,
+                Consumer<ApiError> failed) {
             if (cut.contains(name + region) || cut.contains(region + name)) {
                 failed.accept(new ApiError.ServiceUnavailable("cut"));
                 return;
@@ -321,13 +324,13 @@ final class AdminRegions {
                 duringCallBack = null;
                 meanwhile.run();
             }
-            if (!(ending instanceof PeerResponse(PeerAnswer answer))) {
+            if (!(ending instanceof PeerResponse(RemoteAnswer answer))) {
                 failed.accept((ApiError) ending);
                 return;
             }
-            PeerAnswer withProgress =
-                    answer instanceof PeerAnswer.Replica replica
-                            ? new PeerAnswer.Replica(replica.table(), peer.progress())
+            RemoteAnswer withProgress =
+                    answer instanceof RemoteAnswer.Replica replica
+                            ? new RemoteAnswer.Replica(replica.table(), peer.progress())
                             : answer;
             LinkCodec.deliver(call, LinkCodec.encode(withProgress), answered, failed);
         }

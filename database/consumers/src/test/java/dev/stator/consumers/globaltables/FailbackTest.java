@@ -58,7 +58,7 @@ class FailbackTest {
         return region.table().settings().billing().throughput().provisioned().writeUnits();
     }
 
-    private static GlobalTable.Former former(Region region) {
+    private static GlobalTable.FormerReplicas former(Region region) {
         return region.table().settings().former();
     }
 
@@ -117,7 +117,7 @@ class FailbackTest {
         String id = b.global().own().id();
         b.run(
                 new ChangeReplicasRequest(
-                        TABLE, id, new ReplicaChange.Intend(0, GlobalTable.Intent.LEAVING)));
+                        TABLE, id, new ReplicaChange.StoreIntent(0, GlobalTable.Intent.LEAVING)));
         b.run(new ChangeReplicasRequest(TABLE, id, new ReplicaChange.FollowRemoval(id, "a")));
         regions.settle();
 
@@ -129,7 +129,9 @@ class FailbackTest {
     void aRefusedReplicaChangesNoOther(int levelOfSoundOne) {
         a.featureLevel = levelOfSoundOne;
         createIn(regions, "a", "b");
-        a.run(new ChangeReplicasRequest(TABLE, a.global().own().id(), new ReplicaChange.Round(2)));
+        a.run(
+                new ChangeReplicasRequest(
+                        TABLE, a.global().own().id(), new ReplicaChange.RaiseRound(2)));
         regions.settle();
 
         assertThat(b.refuse(replica(DELETE, "a")).message()).contains("restored from an old copy");
@@ -173,7 +175,7 @@ class FailbackTest {
         b.world.isBackfilled = false;
         a.run(addIndex("byKind", "kind", ScalarType.S));
         regions.settle();
-        assertThat(a.table().shownStatus()).isEqualTo(TableStatus.ACTIVE);
+        assertThat(a.table().effectiveStatus()).isEqualTo(TableStatus.ACTIVE);
         assertThat(a.table().describedStatus()).isEqualTo(TableStatus.UPDATING);
 
         b.world.isBackfilled = true;
@@ -186,7 +188,9 @@ class FailbackTest {
     void aRefusedOrEmptiedReplicaIsNotDescribedAsActive() {
         int empty = c.copy();
         createIn(regions, "a", "b", "c");
-        a.run(new ChangeReplicasRequest(TABLE, a.global().own().id(), new ReplicaChange.Round(2)));
+        a.run(
+                new ChangeReplicasRequest(
+                        TABLE, a.global().own().id(), new ReplicaChange.RaiseRound(2)));
         c.putBack(empty);
         regions.settle();
 

@@ -48,7 +48,9 @@ class MembershipTest {
     private static void assertActive(String replicas, Region... all) {
         for (Region region : all) {
             assertThat(region.replicas()).as(region.name).isEqualTo(replicas);
-            assertThat(region.table().shownStatus()).as(region.name).isEqualTo(TableStatus.ACTIVE);
+            assertThat(region.table().effectiveStatus())
+                    .as(region.name)
+                    .isEqualTo(TableStatus.ACTIVE);
             assertThat(region.warnings).isEmpty();
         }
     }
@@ -56,14 +58,18 @@ class MembershipTest {
     @Test
     void aNewReplicaServesOnlyWhenEveryPeerHasSeededIt() {
         createIn(regions, "a", "b");
-        a.run(new ChangeReplicasRequest(TABLE, a.global().own().id(), new ReplicaChange.Round(9)));
-        b.run(new ChangeReplicasRequest(TABLE, b.global().own().id(), new ReplicaChange.Round(8)));
+        a.run(
+                new ChangeReplicasRequest(
+                        TABLE, a.global().own().id(), new ReplicaChange.RaiseRound(9)));
+        b.run(
+                new ChangeReplicasRequest(
+                        TABLE, b.global().own().id(), new ReplicaChange.RaiseRound(8)));
         b.isStalled = true;
 
         b.run(replica(CREATE, "c"));
         regions.settle();
 
-        assertThat(c.table().shownStatus()).isEqualTo(TableStatus.CREATING);
+        assertThat(c.table().effectiveStatus()).isEqualTo(TableStatus.CREATING);
         assertThat(c.table().servesItems()).isFalse();
         assertThat(c.refuse(expiry(true))).isInstanceOf(ApiError.ResourceNotFound.class);
         assertThat(c.refuse(new DescribeContributorInsightsRequest(TABLE, Optional.empty())))
@@ -338,13 +344,13 @@ class MembershipTest {
     void aReplicaWhoseWritesAreRefusedAsTooOldCanBeDeleted() {
         createIn(regions, "a", "b");
         String id = a.global().own().id();
-        a.run(new ChangeReplicasRequest(TABLE, id, new ReplicaChange.Round(1)));
+        a.run(new ChangeReplicasRequest(TABLE, id, new ReplicaChange.RaiseRound(1)));
         b.isStalled = true;
         a.run(replica(DELETE, "b"));
         regions.settle();
         assertThat(b.find()).isPresent();
 
-        a.run(new ChangeReplicasRequest(TABLE, id, new ReplicaChange.Round(2)));
+        a.run(new ChangeReplicasRequest(TABLE, id, new ReplicaChange.RaiseRound(2)));
         regions.settle();
         assertThat(b.find()).isEmpty();
         assertActive("", a);
@@ -354,7 +360,9 @@ class MembershipTest {
     void aReplicaFromOldCopiesSeedsNoNewOne() {
         createIn(regions, "a", "b");
         b.run(replica(CREATE, "c"));
-        b.run(new ChangeReplicasRequest(TABLE, b.global().own().id(), new ReplicaChange.Round(2)));
+        b.run(
+                new ChangeReplicasRequest(
+                        TABLE, b.global().own().id(), new ReplicaChange.RaiseRound(2)));
         regions.settle();
 
         assertThat(c.find()).isEmpty();
@@ -363,7 +371,9 @@ class MembershipTest {
     @Test
     void whileAReplicaIsFromOldCopiesItCanOnlyLeave() {
         createIn(regions, "a", "b");
-        b.run(new ChangeReplicasRequest(TABLE, b.global().own().id(), new ReplicaChange.Round(2)));
+        b.run(
+                new ChangeReplicasRequest(
+                        TABLE, b.global().own().id(), new ReplicaChange.RaiseRound(2)));
 
         for (Region region : List.of(a, b)) {
             for (ApiRequest request : List.of(replica(CREATE, "c"), expiry(true))) {
@@ -441,7 +451,7 @@ class MembershipTest {
 
         b.putBack(active);
         regions.poll(4);
-        assertThat(a.table().shownStatus())
+        assertThat(a.table().effectiveStatus())
                 .as("it may be an old answer")
                 .isEqualTo(TableStatus.UPDATING);
         regions.settle();
@@ -458,13 +468,15 @@ class MembershipTest {
         for (long round : List.of(3L, 2L)) {
             a.run(
                     new ChangeReplicasRequest(
-                            TABLE, a.global().own().id(), new ReplicaChange.Round(round)));
+                            TABLE, a.global().own().id(), new ReplicaChange.RaiseRound(round)));
         }
 
         assertThat(a.world.store.table(ACCOUNT, TABLE).orElseThrow().isDefined()).isFalse();
         assertThat(a.global().generation()).isEqualTo(generation);
         assertActive("ab", a);
-        b.run(new ChangeReplicasRequest(TABLE, b.global().own().id(), new ReplicaChange.Round(2)));
+        b.run(
+                new ChangeReplicasRequest(
+                        TABLE, b.global().own().id(), new ReplicaChange.RaiseRound(2)));
         b.run(provision(7, 7));
         a.world.knowsIndexes = true;
         a.run(removeRegion("b", true));
@@ -473,6 +485,6 @@ class MembershipTest {
         assertThat(a.global().round()).isEqualTo(3);
         assertThat(RestoredTables.withAllSettings(a.table(), 0).settings())
                 .extracting(TableSettings::global, TableSettings::former)
-                .containsExactly(null, GlobalTable.Former.NONE);
+                .containsExactly(null, GlobalTable.FormerReplicas.NONE);
     }
 }

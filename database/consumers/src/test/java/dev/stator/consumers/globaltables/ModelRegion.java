@@ -15,8 +15,8 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.GlobalTableState;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaChange;
 import dev.stator.protocol.globaltables.ReplicaProgress;
 import dev.stator.protocol.globaltables.ReplicaState;
@@ -61,7 +61,7 @@ final class ModelRegion {
     final List<String> released = new ArrayList<>();
 
     GlobalTable global;
-    GlobalTable.Former former = GlobalTable.Former.NONE;
+    GlobalTable.FormerReplicas former = GlobalTable.FormerReplicas.NONE;
     int featureLevel = FeatureLevel.GLOBAL_TABLES;
     ModelStream stream = new ModelStream(3);
     FakeCluster hidden = newCluster();
@@ -91,7 +91,7 @@ final class ModelRegion {
                         .keySchema(Requests.schema("a"))
                         .build(),
                 CreateTableResponse.class);
-        table = cluster.descriptor(ModelStream.NAME.tableName()).outline();
+        table = cluster.descriptor(ModelStream.NAME.tableName()).header();
     }
 
     private static FakeCluster newCluster() {
@@ -184,7 +184,7 @@ final class ModelRegion {
                                     : List.of(),
                             false);
             case ChangeReplicasRequest change -> {
-                if (change.change() instanceof ReplicaChange.Round(long round)) {
+                if (change.change() instanceof ReplicaChange.RaiseRound(long round)) {
                     global = global.withRound(Math.max(round, global.round()));
                 } else if (change.change() instanceof ReplicaChange.Release(String id)) {
                     released.add(id);
@@ -208,46 +208,46 @@ final class ModelRegion {
     /**
      * @param calledBack the cluster that answers at the endpoint of the caller's region
      */
-    PeerAnswer serve(PeerCall<?> call, ModelRegion calledBack) {
+    RemoteAnswer serve(RemoteCall<?> call, ModelRegion calledBack) {
         boolean isKnown = exists && global.replicaWith(call.target().fromReplicaId()).isPresent();
-        if (call instanceof PeerCall.Control) {
+        if (call instanceof RemoteCall.Control) {
             return isKnown
-                    ? new PeerAnswer.Replica(descriptor(), progress())
-                    : new PeerAnswer.Missing();
+                    ? new RemoteAnswer.Replica(descriptor(), progress())
+                    : new RemoteAnswer.Missing();
         }
         if (!isKnown) {
             throw new ApiException(new ApiError.ResourceNotFound("no such replica"));
         }
-        if (call instanceof PeerCall.Introduce introduce) {
+        if (call instanceof RemoteCall.Introduce introduce) {
             return admit(introduce, calledBack.progress());
         }
-        if (call instanceof PeerCall.ApplyWrites writes) {
+        if (call instanceof RemoteCall.ApplyWrites writes) {
             return apply(writes);
         }
-        ReadItemsRequest.ItemsPage page = page(((PeerCall.ListVersions) call).range());
-        return new PeerAnswer.Versions(
+        ReadItemsRequest.ItemsPage page = page(((RemoteCall.ListVersions) call).range());
+        return new RemoteAnswer.Versions(
                 page.items().stream().map(VersionedItem::keyVersion).toList(), page.next());
     }
 
-    private PeerAnswer admit(PeerCall.Introduce call, ReplicaProgress actual) {
+    private RemoteAnswer admit(RemoteCall.Introduce call, ReplicaProgress actual) {
         String peer = call.target().fromReplicaId();
         if (!actual.continues(ReplicaProgress.NONE.withTerms(call.terms()))) {
-            return new PeerAnswer.Admission(PeerAnswer.Verdict.DUPLICATE, 0);
+            return new RemoteAnswer.Admission(RemoteAnswer.Verdict.DUPLICATE, 0);
         }
         if (actual.terms().getLast().id() != call.terms().getLast().id()) {
             throw new ApiException(new ApiError.ServiceUnavailable("a later term has begun"));
         }
         if (!actual.continues(admitted.getOrDefault(peer, ReplicaProgress.NONE))
                 && !call.knowsRestore()) {
-            return new PeerAnswer.Admission(PeerAnswer.Verdict.RESTORED, progress().epoch());
+            return new RemoteAnswer.Admission(RemoteAnswer.Verdict.RESTORED, progress().epoch());
         }
         admitted.put(peer, actual);
-        return new PeerAnswer.Admission(PeerAnswer.Verdict.ADMITTED, 0);
+        return new RemoteAnswer.Admission(RemoteAnswer.Verdict.ADMITTED, 0);
     }
 
-    private PeerAnswer apply(PeerCall.ApplyWrites writes) {
+    private RemoteAnswer apply(RemoteCall.ApplyWrites writes) {
         if (writes.round() < global.round() - 1) {
-            throw new ApiException(PeerCall.ApplyWrites.OUTDATED_ROUND);
+            throw new ApiException(RemoteCall.ApplyWrites.OUTDATED_ROUND);
         }
         for (VersionedItem write : writes.items()) {
             VersionedItem before = items.get(write.key());
@@ -258,7 +258,7 @@ final class ModelRegion {
                 stream.log(write, false, 0);
             }
         }
-        return new PeerAnswer.Applied(0);
+        return new RemoteAnswer.Applied(0);
     }
 
     private ReadItemsRequest.ItemsPage page(KeyRange range) {

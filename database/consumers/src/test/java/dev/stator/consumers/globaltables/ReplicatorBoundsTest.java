@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.consumers.streams.ModelStream;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.KeyVersion;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
@@ -143,7 +143,7 @@ class ReplicatorBoundsTest extends ReplicatorFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {PeerCall.DescribeReplica.class, PeerCall.ListVersions.class})
+    @ValueSource(classes = {RemoteCall.DescribeReplica.class, RemoteCall.ListVersions.class})
     void aRestoredRegionHasReceivedNothingNewUntilItsPeerHasNoticedAndCaughtItUp(Class<?> stalled) {
         begin("a", "b");
         ModelRegion.Copy copy = region("b").copy();
@@ -164,7 +164,7 @@ class ReplicatorBoundsTest extends ReplicatorFixture {
     }
 
     private long arrivedMillis() {
-        return region("a").progress().toPeer("id-b").orElseThrow().arrivedUpToMillis();
+        return region("a").progress().toRemote("id-b").orElseThrow().arrivedUpToMillis();
     }
 
     private long receivedMillis() {
@@ -206,7 +206,7 @@ class ReplicatorBoundsTest extends ReplicatorFixture {
 
     private void remove(String name, long sinceMillis) {
         region("a").former =
-                GlobalTable.Former.NONE.with(
+                GlobalTable.FormerReplicas.NONE.with(
                         new GlobalTable.Removal(
                                 name,
                                 "former-" + name,

@@ -12,10 +12,10 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.VersionedItem;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.ApiRequest;
@@ -73,18 +73,18 @@ abstract class ReplicatorFixture {
     long memoryBytes = 16 << 20;
     long mostHeldBytes;
 
-    private final Agenda agenda = new Agenda();
+    private final TaskQueue agenda = new TaskQueue();
     private final List<Runnable> parked = new ArrayList<>();
     private int writes;
     long verifications;
 
-    record Call(String from, String to, PeerCall<?> call) {
+    record Call(String from, String to, RemoteCall<?> call) {
         boolean touches(String region) {
             return from.equals(region) || to.equals(region);
         }
 
         List<VersionedItem> writes() {
-            return call instanceof PeerCall.ApplyWrites apply ? apply.items() : List.of();
+            return call instanceof RemoteCall.ApplyWrites apply ? apply.items() : List.of();
         }
     }
 
@@ -202,8 +202,8 @@ abstract class ReplicatorFixture {
             return response;
         }
 
-        private PeerAnswer serve(Call call) {
-            PeerAnswer answer = region(call.to()).serve(call.call(), region(region.name));
+        private RemoteAnswer serve(Call call) {
+            RemoteAnswer answer = region(call.to()).serve(call.call(), region(region.name));
             observer.served(call);
             return answer;
         }
@@ -232,8 +232,8 @@ abstract class ReplicatorFixture {
         }
 
         @Override
-        public <R extends PeerAnswer> void call(
-                String to, PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
+        public <R extends RemoteAnswer> void call(
+                String to, RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
             Call made = new Call(region.name, to, call);
             calls.add(made);
             if (isCut.test(made) || hangs.test(made) || unreachable.contains(to)) {
@@ -398,7 +398,7 @@ abstract class ReplicatorFixture {
 
     long findings() {
         return regions.values().stream()
-                .flatMap(region -> region.progress().peers().stream())
+                .flatMap(region -> region.progress().remotes().stream())
                 .mapToLong(peer -> peer.findings())
                 .sum();
     }

@@ -7,7 +7,7 @@ import dev.stator.model.admin.ReplicationCall;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaProgress;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
@@ -48,8 +48,8 @@ class ReplicatorOrderTest extends ReplicatorFixture {
     private boolean isSeeded(String from, String to) {
         return region(from)
                 .progress()
-                .toPeer("id-" + to)
-                .filter(ReplicaProgress.ToPeer::isSeeded)
+                .toRemote("id-" + to)
+                .filter(ReplicaProgress.ToRemote::isSeeded)
                 .isPresent();
     }
 
@@ -94,7 +94,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
         isCut =
                 call ->
                         stalled.equals("list")
-                                ? call.call() instanceof PeerCall.ListVersions list
+                                ? call.call() instanceof RemoteCall.ListVersions list
                                         && list.range().contains(key)
                                 : call.writes().stream().anyMatch(write -> write.key().equals(key));
         start("a");
@@ -143,7 +143,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
 
         assertThat(calls)
                 .filteredOn(call -> !call.writes().isEmpty())
-                .map(call -> ((PeerCall.ApplyWrites) call.call()).round())
+                .map(call -> ((RemoteCall.ApplyWrites) call.call()).round())
                 .containsExactly(0L, 1L);
     }
 
@@ -174,7 +174,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
                 call ->
                         call.from().equals(from)
                                 && call.to().equals(to)
-                                && call.call() instanceof PeerCall.ListVersions;
+                                && call.call() instanceof RemoteCall.ListVersions;
         long round =
                 regions.values().stream()
                         .mapToLong(region -> region.global.round())
@@ -234,7 +234,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
                         Optional.of(TestItems.item("a", "key")),
                         0);
         region("a").items.put(key, write);
-        region("b").former = GlobalTable.Former.NONE.with("id-c", 0);
+        region("b").former = GlobalTable.FormerReplicas.NONE.with("id-c", 0);
         return write;
     }
 
@@ -256,7 +256,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
         begin("a", "b");
         put("a", "stalled");
         pass(1);
-        isCut = call -> call.from().equals("a") && call.call() instanceof PeerCall.ListVersions;
+        isCut = call -> call.from().equals("a") && call.call() instanceof RemoteCall.ListVersions;
         BooleanSupplier isVerified = requestVerification("a");
         pass(5);
         return isVerified;
@@ -292,7 +292,10 @@ class ReplicatorOrderTest extends ReplicatorFixture {
                 () ->
                         regions.values().stream()
                                 .allMatch(it -> it.progress().completed().isPresent()));
-        isCut = call -> call.from().equals("a") && call.call() instanceof PeerCall.DescribeReplica;
+        isCut =
+                call ->
+                        call.from().equals("a")
+                                && call.call() instanceof RemoteCall.DescribeReplica;
         restart("b");
         pass(35);
         assertThat(region("b").global.round()).isZero();
@@ -304,7 +307,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
     @Test
     void aRegionFollowsItsPeerIntoARoundOnlyOnceThatHasCaughtItUp() {
         begin("a", "b");
-        isCut = call -> call.from().equals("a") && call.call() instanceof PeerCall.ListVersions;
+        isCut = call -> call.from().equals("a") && call.call() instanceof RemoteCall.ListVersions;
         VersionedItem write = strand(key("key"));
         pass(3);
         region("a").global = region("a").global.withRound(1);
@@ -319,7 +322,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
     @Test
     void aNewTermSendsOnlyOnceThePeerHasAdmittedIt() {
         begin("a", "b");
-        isCut = call -> call.call() instanceof PeerCall.Introduce;
+        isCut = call -> call.call() instanceof RemoteCall.Introduce;
         restart("a");
         VersionedItem write = put("a", "key");
         pass(14);
@@ -332,7 +335,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
         passUntil(5, () -> has("b", write));
         assertThat(calls)
                 .filteredOn(call -> !call.writes().isEmpty())
-                .allMatch(call -> ((PeerCall.ApplyWrites) call.call()).term().isPresent());
+                .allMatch(call -> ((RemoteCall.ApplyWrites) call.call()).term().isPresent());
     }
 
     @Test

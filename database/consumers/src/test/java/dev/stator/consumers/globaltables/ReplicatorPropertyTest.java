@@ -327,8 +327,8 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
                         name.equals(added.name)
                                 || region(name)
                                         .progress()
-                                        .toPeer(added.id())
-                                        .filter(ReplicaProgress.ToPeer::isSeeded)
+                                        .toRemote(added.id())
+                                        .filter(ReplicaProgress.ToRemote::isSeeded)
                                         .isPresent());
     }
 
@@ -362,7 +362,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         ModelRegion from = oldest.region();
         String lack = "%s lacks %s of %s".formatted(to.name, oldest.write().version(), from.name);
         from.progress()
-                .toPeer(to.id())
+                .toRemote(to.id())
                 .ifPresent(sent ->
                         assertThat(sent.arrivedUpToMillis())
                                 .as("arrived up to, while %s", lack)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.model.admin.ReplicationCall.Finding;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.model.table.GlobalTable;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.router.operations.TestItems;
@@ -147,7 +147,7 @@ class ReplicatorRoundsTest extends ReplicatorFixture {
         region("a").global = region("a").global.withRound(1);
         passUntil(10, () -> region("b").global.round() == 1);
 
-        isCut = call -> call.from().equals("b") && call.call() instanceof PeerCall.ListVersions;
+        isCut = call -> call.from().equals("b") && call.call() instanceof RemoteCall.ListVersions;
         put("b", "key");
         region("a").global = region("a").global.withRound(2);
         pass(20);
@@ -308,9 +308,9 @@ class ReplicatorRoundsTest extends ReplicatorFixture {
         pass(5);
         kill("b");
         BooleanSupplier isDone = requestVerification("a");
-        passUntil(30, () -> region("a").progress().peers().getFirst().verifiedFor("id-a") > 0);
+        passUntil(30, () -> region("a").progress().remotes().getFirst().verifiedFor("id-a") > 0);
         region("b").restore(copy);
-        isCut = call -> call.from().equals("a") && call.call() instanceof PeerCall.ListVersions;
+        isCut = call -> call.from().equals("a") && call.call() instanceof RemoteCall.ListVersions;
         start("b");
         pass(40);
         assertThat(isDone.getAsBoolean()).isFalse();

@@ -6,7 +6,7 @@ import dev.stator.consumers.streams.ModelStream;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.GlobalTable;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.router.operations.globaltables.ListGlobalTablesRequest;
 import dev.stator.router.operations.globaltables.ReadItemsRequest;
@@ -21,15 +21,15 @@ class ReplicatorTest extends ReplicatorFixture {
     /** Returns what remove-region would say. */
     private long heardArrival(String to) {
         return region(to).state().stream()
-                .flatMap(state -> state.heard().values().stream())
-                .flatMap(heard -> heard.toPeer("id-" + to).stream())
+                .flatMap(state -> state.remoteProgress().values().stream())
+                .flatMap(heard -> heard.toRemote("id-" + to).stream())
                 .findFirst()
                 .orElseThrow()
                 .arrivedUpToMillis();
     }
 
     private long arrivedUpTo(String from, String to) {
-        return region(from).progress().toPeer("id-" + to).orElseThrow().arrivedUpToMillis();
+        return region(from).progress().toRemote("id-" + to).orElseThrow().arrivedUpToMillis();
     }
 
     @Test
@@ -112,7 +112,7 @@ class ReplicatorTest extends ReplicatorFixture {
         assertConverged("b");
         assertThat(calls)
                 .filteredOn(
-                        it -> it.from().equals("a") && it.call() instanceof PeerCall.ListVersions)
+                        it -> it.from().equals("a") && it.call() instanceof RemoteCall.ListVersions)
                 .hasSizeLessThan(3_000 / 20);
         assertThat(findings()).isZero();
     }
@@ -202,7 +202,7 @@ class ReplicatorTest extends ReplicatorFixture {
         long writtenMillis = nowMillis();
         pass(1);
         region("a").stream.trim();
-        isCut = call -> call.call() instanceof PeerCall.ListVersions;
+        isCut = call -> call.call() instanceof RemoteCall.ListVersions;
         pass(70);
         assertThat(warnings).anyMatch(it -> it.contains("no longer has all writes for region b"));
         assertThat(arrivedUpTo("a", "b")).isLessThanOrEqualTo(writtenMillis);
@@ -262,7 +262,7 @@ class ReplicatorTest extends ReplicatorFixture {
         pass(5);
         kill("b");
         region("b").restore(copy);
-        isCut = call -> call.call() instanceof PeerCall.ListVersions;
+        isCut = call -> call.call() instanceof RemoteCall.ListVersions;
         start("b");
         put("a", 10);
         pass(20);

@@ -32,8 +32,8 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.admission.ThrottlingTag;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaChange;
 import dev.stator.protocol.tables.TableChange;
 import dev.stator.router.operations.ApiRequest;
@@ -84,7 +84,7 @@ class SharedSettingsTest {
 
         for (Region region : List.of(a, b, c)) {
             TableSettings settings = region.table().settings();
-            assertThat(region.table().shownStatus()).isEqualTo(TableStatus.ACTIVE);
+            assertThat(region.table().effectiveStatus()).isEqualTo(TableStatus.ACTIVE);
             assertThat(region.table().schema().globalIndexes())
                     .singleElement()
                     .satisfies(index -> {
@@ -230,7 +230,7 @@ class SharedSettingsTest {
         restored.run(expiry(true));
     }
 
-    private PeerCall.Target fromAToB() {
+    private RemoteCall.Target fromAToB() {
         return GlobalChanges.target(a.table(), a.global().replicaIn("b").orElseThrow());
     }
 
@@ -241,7 +241,7 @@ class SharedSettingsTest {
                 new ChangeReplicasRequest(
                         AdminRegions.TABLE,
                         b.global().own().id(),
-                        new ReplicaChange.Intend(1, "")));
+                        new ReplicaChange.StoreIntent(1, "")));
         TableDescriptor before = SharedTables.of(b.table());
         set(b, new TableChange.Tags(new TreeMap<>(Map.of("team", "b")), List.of()));
         set(b, new TableChange.DeletionProtection(true));
@@ -249,16 +249,16 @@ class SharedSettingsTest {
 
         var told =
                 (PeerResponse)
-                        b.run(new PeerRequest("a", new PeerCall.DescribeReplica(fromAToB())));
-        assertThat(((PeerAnswer.Replica) told.answer()).table()).isEqualTo(before);
+                        b.run(new PeerRequest("a", new RemoteCall.DescribeReplica(fromAToB())));
+        assertThat(((RemoteAnswer.Replica) told.answer()).table()).isEqualTo(before);
         assertThat(before.allPartitions()).isEmpty();
-        for (PeerCall.Control call :
+        for (RemoteCall.Control call :
                 List.of(
-                        new PeerCall.DescribeReplica(fromAToB()),
-                        new PeerCall.DeleteReplica(fromAToB()),
-                        new PeerCall.Leave(fromAToB()))) {
+                        new RemoteCall.DescribeReplica(fromAToB()),
+                        new RemoteCall.DeleteReplica(fromAToB()),
+                        new RemoteCall.Leave(fromAToB()))) {
             assertThat(b.run(new PeerRequest("c", call)))
-                    .isEqualTo(new PeerResponse(new PeerAnswer.Missing()));
+                    .isEqualTo(new PeerResponse(new RemoteAnswer.Missing()));
         }
     }
 
@@ -272,7 +272,7 @@ class SharedSettingsTest {
                         b.refuse(
                                         new PeerRequest(
                                                 "a",
-                                                new PeerCall.ChangeTable(
+                                                new RemoteCall.ChangeTable(
                                                         fromAToB(), generation, unshared)))
                                 .message())
                 .contains("not shared");
@@ -281,7 +281,7 @@ class SharedSettingsTest {
                         b.refuse(
                                         new PeerRequest(
                                                 "a",
-                                                new PeerCall.ChangeTable(
+                                                new RemoteCall.ChangeTable(
                                                         fromAToB(), generation, unnamed)))
                                 .message())
                 .contains("time to live");
@@ -289,7 +289,7 @@ class SharedSettingsTest {
         ApiRequest enable =
                 new PeerRequest(
                         "a",
-                        new PeerCall.ChangeTable(
+                        new RemoteCall.ChangeTable(
                                 fromAToB(),
                                 generation,
                                 new ReplicaChange.Setting(
@@ -323,12 +323,12 @@ class SharedSettingsTest {
                             b.refuse(
                                     new PeerRequest(
                                             "a",
-                                            new PeerCall.CreateReplica(
+                                            new RemoteCall.CreateReplica(
                                                     fromAToB(), source.withSettings(invalid)))))
                     .isInstanceOf(ApiError.Validation.class);
         }
         var create =
-                new PeerCall.CreateReplica(
+                new RemoteCall.CreateReplica(
                         fromAToB(),
                         source.withSettings(
                                 settings.withDeletionProtection(true)

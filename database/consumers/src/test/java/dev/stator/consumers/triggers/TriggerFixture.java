@@ -17,7 +17,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.SystemAccount;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.protocol.streams.StreamName;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.FailureDestination;
@@ -94,7 +94,7 @@ abstract class TriggerFixture {
     /** The bytes of records that each of their reads has brought. */
     final List<Long> pageBytes = new ArrayList<>();
 
-    private final Agenda agenda = new Agenda();
+    private final TaskQueue agenda = new TaskQueue();
     final ConsumerTable table =
             new ConsumerTable((_, request, answered, failed) -> runNow(request, answered, failed));
     private final MappingStore store = new MappingStore(table);

@@ -477,7 +477,7 @@ class TriggerIsolationTest extends TriggerFixture {
             settings.function = FUNCTION + i;
             update(ID + i, State.DELETING);
         }
-        host.consumer.look();
+        host.consumer.refresh();
         pass(0.5);
 
         assertThat(range(0, 4)).allMatch(i -> find(ID + i).isEmpty());
@@ -498,7 +498,7 @@ class TriggerIsolationTest extends TriggerFixture {
 
         for (int i = 0; i < 40; i++) {
             update(ID + 49, State.UPDATING);
-            host.consumer.look();
+            host.consumer.refresh();
             pass(0.005);
         }
 

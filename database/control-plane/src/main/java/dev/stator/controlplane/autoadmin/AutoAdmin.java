@@ -6,10 +6,10 @@ import dev.stator.controlplane.autoadmin.context.AdminContext;
 import dev.stator.controlplane.autoadmin.context.AdminHost;
 import dev.stator.controlplane.autoadmin.context.AdminPeriods;
 import dev.stator.controlplane.autoadmin.context.LeaderChanges;
-import dev.stator.controlplane.autoadmin.reports.Descriptions;
 import dev.stator.controlplane.autoadmin.reports.KnownReports;
+import dev.stator.controlplane.autoadmin.reports.TableDescriptions;
+import dev.stator.controlplane.autoadmin.tables.EncryptionKeyWarnings;
 import dev.stator.controlplane.autoadmin.tables.HeldAnswers;
-import dev.stator.controlplane.autoadmin.tables.NamedKeys;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.messages.Address;
@@ -25,11 +25,11 @@ import dev.stator.protocol.messages.MetadataMessage.GroupContents;
 import dev.stator.protocol.messages.MetadataMessage.GroupProgress;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.GroupsEnded;
-import dev.stator.protocol.messages.MetadataMessage.ProgressTold;
+import dev.stator.protocol.messages.MetadataMessage.ProgressReported;
 import dev.stator.protocol.messages.MetadataMessage.PushNodes;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
-import dev.stator.protocol.messages.MetadataMessage.UsageTold;
+import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.messages.Recipients;
 import dev.stator.protocol.messages.ThrottlingMessage.PushThrottling;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * IDLE      another node leads; this one only collects the reports that it is sent
- * LEADING   a {@link Tenure} reads all records, takes changes and resumes unfinished work
+ * LEADING   a {@link AdminTerm} reads all records, takes changes and resumes unfinished work
  * </pre>
  *
  * One thread owns it. All times in nanoseconds come from one monotonic clock.
@@ -69,43 +69,47 @@ public final class AutoAdmin {
     private final LeaderChanges leaderChanges = new LeaderChanges();
     private final HeldAnswers answers = new HeldAnswers();
     private final AdminClock clock = new AdminClock();
-    private final AdminContext.Surroundings surroundings;
-    private final Tenure.Lasting lasting;
+    private final AdminContext.Environment environment;
+    private final AdminTerm.RetainedState retained;
     private final SpoolReporter spool;
     private final Consumer<Envelope> send;
 
     /** The shards of this node that have reported. */
     private final Set<Address> shards = new LinkedHashSet<>();
 
-    private @Nullable Tenure tenure;
+    private @Nullable AdminTerm term;
 
     /** When the tenure lost its leadership; empty while it leads. */
     private OptionalLong deposedAtNanos = OptionalLong.empty();
 
     /**
-     * @param founders the nodes that formed the cluster
+     * @param initialNodes the nodes that formed the cluster
      */
     public AutoAdmin(
             Address self,
-            List<ClusterNode> founders,
+            List<ClusterNode> initialNodes,
             AdminPeriods periods,
             Consumer<Envelope> send,
             AdminHost host) {
         this.self = self;
         this.send = send;
         this.spool = new SpoolReporter(host);
-        this.surroundings =
-                new AdminContext.Surroundings(
+        this.environment =
+                new AdminContext.Environment(
                         self,
-                        List.copyOf(founders),
+                        List.copyOf(initialNodes),
                         routes,
                         progress,
-                        new Descriptions(contents),
+                        new TableDescriptions(contents),
                         clock,
                         periods,
                         host,
                         send);
-        this.lasting = new Tenure.Lasting(leaderChanges, answers, new NamedKeys(host::keyNamed));
+        this.retained =
+                new AdminTerm.RetainedState(
+                        leaderChanges,
+                        answers,
+                        new EncryptionKeyWarnings(host::encryptionKeyNamed));
     }
 
     /**
@@ -116,17 +120,17 @@ public final class AutoAdmin {
     public void systemLeadership(
             long ballotRound, boolean leading, long nowNanos, long wallMillis) {
         begin(nowNanos, wallMillis);
-        Tenure present = tenure;
-        if (present != null && !leading) {
+        AdminTerm current = term;
+        if (current != null && !leading) {
             deposedAtNanos = OptionalLong.of(deposedAtNanos.orElse(nowNanos));
-            present.doubt();
+            current.setInDoubt();
             endIfDeposed();
-        } else if (present != null
-                && (present.term() != ballotRound || deposedAtNanos.isPresent())) {
-            end(present);
+        } else if (current != null
+                && (current.ballotRound() != ballotRound || deposedAtNanos.isPresent())) {
+            end(current);
         }
-        if (leading && tenure == null) {
-            tenure = new Tenure(surroundings, lasting, ballotRound);
+        if (leading && term == null) {
+            term = new AdminTerm(environment, retained, ballotRound);
         }
         finish();
     }
@@ -136,19 +140,19 @@ public final class AutoAdmin {
      * committed or refused every write, so that answer arrives soon.
      */
     private void endIfDeposed() {
-        Tenure present = tenure;
-        if (present != null
+        AdminTerm current = term;
+        if (current != null
                 && deposedAtNanos.isPresent()
-                && (!present.writesForClient()
+                && (!current.writesForClient()
                         || clock.nowNanos() - deposedAtNanos.getAsLong() >= LAST_ANSWER_NANOS)) {
-            end(present);
+            end(current);
         }
     }
 
-    private void end(Tenure present) {
-        tenure = null;
+    private void end(AdminTerm current) {
+        term = null;
         deposedAtNanos = OptionalLong.empty();
-        present.end();
+        current.end();
     }
 
     /** Handles a message for auto-admin. */
@@ -157,31 +161,31 @@ public final class AutoAdmin {
         switch (envelope.message()) {
             case AdminCall(long callId, AdminRequest request) ->
                     call(request, new Caller(envelope.from(), callId));
-            case PushRoutes(List<GroupRoute> reported) -> reported.forEach(this::note);
-            case ReplicasHeld held -> held(envelope, held.groups());
+            case PushRoutes(List<GroupRoute> reported) -> reported.forEach(this::onRoute);
+            case ReplicasHeld held -> onReplicasReported(envelope, held.groups());
             case ContentsCounted(List<GroupContents> counted) ->
                     counted.forEach(report -> contents.put(report, clock.nowNanos()));
             case GroupsEnded(var groups) ->
                     List.of(routes, contents, progress).forEach(known -> known.forget(groups));
-            case ProgressTold(List<GroupProgress> told) ->
-                    told.forEach(report -> progress.put(report, clock.nowNanos()));
-            case PushNodes(NodeList nodes) -> surroundings.host().nodesKnown(nodes);
-            case PushThrottling(var setting) -> surroundings.host().throttlingKnown(setting);
+            case ProgressReported(List<GroupProgress> reports) ->
+                    reports.forEach(report -> progress.put(report, clock.nowNanos()));
+            case PushNodes(NodeList nodes) -> environment.host().nodesKnown(nodes);
+            case PushThrottling(var setting) -> environment.host().throttlingKnown(setting);
             case AskUsage(long callId) ->
                     send.accept(
                             new Envelope(
                                     self,
                                     envelope.from(),
-                                    new UsageTold(callId, surroundings.host().usage())));
+                                    new UsageReported(callId, environment.host().usage())));
             case AskArchiveSettings ask ->
                     send.accept(new Envelope(self, envelope.from(), spool.settings(ask)));
             case OrderSpool order ->
-                    spool.take(envelope.from().node(), order)
-                            .ifPresent(
-                                    told -> send.accept(new Envelope(self, envelope.from(), told)));
+                    spool.apply(envelope.from().node(), order)
+                            .ifPresent(reports ->
+                                    send.accept(new Envelope(self, envelope.from(), reports)));
             case Message other when Recipients.isFor(other, Address.Role.ADMIN) -> {
-                if (tenure != null) {
-                    tenure.receive(envelope);
+                if (term != null) {
+                    term.receive(envelope);
                 }
             }
             case Message other ->
@@ -196,8 +200,8 @@ public final class AutoAdmin {
      */
     public void stopped(NodeId node, long nowNanos, long wallMillis) {
         begin(nowNanos, wallMillis);
-        if (tenure != null) {
-            tenure.stopped(node);
+        if (term != null) {
+            term.stopped(node);
         }
         finish();
     }
@@ -206,8 +210,8 @@ public final class AutoAdmin {
     public void tick(long nowNanos, long wallMillis) {
         begin(nowNanos, wallMillis);
         answers.expire(nowNanos);
-        if (tenure != null) {
-            tenure.tick();
+        if (term != null) {
+            term.tick();
         } else {
             leaderChanges.forget(nowNanos);
         }
@@ -216,53 +220,53 @@ public final class AutoAdmin {
 
     private void begin(long nowNanos, long wallMillis) {
         clock.set(nowNanos, wallMillis);
-        if (tenure != null) {
-            tenure.begin(nowNanos);
+        if (term != null) {
+            term.begin(nowNanos);
         }
     }
 
     private void finish() {
         endIfDeposed();
-        if (tenure != null) {
-            tenure.finish();
+        if (term != null) {
+            term.finish();
         }
     }
 
-    private void held(Envelope envelope, List<GroupId> groups) {
+    private void onReplicasReported(Envelope envelope, List<GroupId> groups) {
         if (envelope.from().node().equals(self.node())) {
             shards.add(envelope.from());
-            tellSystemRoute(envelope.from());
+            sendSystemRoute(envelope.from());
             // Leaders repeat their routes only to the system group's members.
             groups.forEach(group ->
                     routes.find(group).ifPresent(route -> routes.put(route, clock.nowNanos())));
         }
-        if (tenure != null) {
-            tenure.receive(envelope);
+        if (term != null) {
+            term.receive(envelope);
         }
     }
 
     /** Tells a shard of this node where to send its reports. */
-    private void tellSystemRoute(Address shard) {
+    private void sendSystemRoute(Address shard) {
         routes.find(GroupId.SYSTEM)
                 .ifPresent(route ->
                         send.accept(new Envelope(self, shard, new PushRoutes(List.of(route)))));
     }
 
-    private void note(GroupRoute route) {
+    private void onRoute(GroupRoute route) {
         Optional<GroupRoute> before = routes.put(route, clock.nowNanos());
-        if (before.isPresent() && !isNews(route, before.get())) {
+        if (before.isPresent() && !isChanged(route, before.get())) {
             return;
         }
         before.ifPresent(known -> changed(known, route));
         if (route.group().equals(GroupId.SYSTEM)) {
-            shards.forEach(this::tellSystemRoute);
+            shards.forEach(this::sendSystemRoute);
         }
-        if (tenure != null) {
-            tenure.led(route.group());
+        if (term != null) {
+            term.onRouteReported(route.group());
         }
     }
 
-    private static boolean isNews(GroupRoute route, GroupRoute known) {
+    private static boolean isChanged(GroupRoute route, GroupRoute known) {
         return route.ballotRound() >= known.ballotRound()
                 && !(route.leader().equals(known.leader())
                         && route.members().equals(known.members()));
@@ -271,15 +275,15 @@ public final class AutoAdmin {
     private void changed(GroupRoute before, GroupRoute after) {
         leaderChanges.note(before, after, clock.nowNanos());
         if (after.leader().equals(self.node())) {
-            surroundings.host().groupChanged(before, after);
+            environment.host().groupChanged(before, after);
         }
     }
 
     private void call(AdminRequest request, Caller caller) {
         if (request instanceof AdminRequest.ToEachNode own) {
-            surroundings.host().describe(own, caller);
-        } else if (tenure != null) {
-            tenure.request(request, caller);
+            environment.host().describe(own, caller);
+        } else if (term != null) {
+            term.request(request, caller);
         } else {
             Optional<NodeId> leader = routes.find(GroupId.SYSTEM).map(GroupRoute::leader);
             caller.accept(
@@ -304,12 +308,12 @@ public final class AutoAdmin {
     }
 
     /** Returns whether this auto-admin is idle, or leads and has no change in progress. */
-    public boolean isQuiet() {
-        return tenure == null || tenure.isQuiet();
+    public boolean isIdle() {
+        return term == null || term.isIdle();
     }
 
     /** Returns whether this auto-admin has a tenure. */
     public boolean isLeading() {
-        return tenure != null;
+        return term != null;
     }
 }

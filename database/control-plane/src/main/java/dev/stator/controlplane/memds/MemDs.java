@@ -17,19 +17,19 @@ import dev.stator.protocol.messages.MetadataMessage.GroupFound;
 import dev.stator.protocol.messages.MetadataMessage.GroupsEnded;
 import dev.stator.protocol.messages.MetadataMessage.PartitionFound;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.ProgressTold;
+import dev.stator.protocol.messages.MetadataMessage.ProgressReported;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushNodes;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.PushSplits;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
 import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
 import dev.stator.protocol.messages.MetadataMessage.RoutesCompared;
+import dev.stator.protocol.messages.MetadataMessage.TableChunk;
 import dev.stator.protocol.messages.MetadataMessage.TableFound;
-import dev.stator.protocol.messages.MetadataMessage.TablePiece;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
-import dev.stator.protocol.messages.MetadataMessage.TablesTaken;
-import dev.stator.protocol.messages.MetadataMessage.UsageTold;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
+import dev.stator.protocol.messages.MetadataMessage.TablesApplied;
+import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.messages.TokenMessage.AskTokens;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.Ballot;
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It is ready once the slices of the present term have covered everything. Until then it says
  *       so, and its not knowing a table means nothing.
  *   <li>Nor does it mean anything where the node is cut off, or its auto-admin is. So what it knows
- *       counts for {@link #DENIAL_NANOS} only from an answer after which it knew everything, and
+ *       counts for {@link #LEASE_NANOS} only from an answer after which it knew everything, and
  *       only if auto-admin has proved since then that it still leads. Auto-admin says of no change
  *       that it is done while a node might yet deny a new table, or name one that is no more. What
  *       it knows besides it tells for ever, and says that it may be out of date: where no node
@@ -73,10 +73,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemDs {
     /** By the clock of the MemDS node. */
-    public static final long DENIAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    public static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final TableSlice ALL_GONE =
-            new TableSlice(TableSlice.START, TableSlice.END, List.of());
+    private static final TablePage ALL_GONE =
+            new TablePage(TablePage.START, TablePage.END, List.of());
 
     private final Address self;
     private final Consumer<Envelope> send;
@@ -97,13 +97,13 @@ public final class MemDs {
     private Ballot leadership = Ballot.NONE;
 
     private long lastPush;
-    private TableId coveredUpTo = TableSlice.START;
+    private TableId coveredUpTo = TablePage.START;
     private boolean ready;
 
     /** Whether it was told pieces, so that feature level 6 is in force. */
-    private boolean hasPieces;
+    private boolean hasChunks;
 
-    private long questions;
+    private long lookups;
 
     /**
      * @param tablesChanged called when it has learnt of a change of any table, before it confirms
@@ -118,14 +118,14 @@ public final class MemDs {
     }
 
     /** The cluster has these nodes from now on. */
-    public void become(List<ClusterNode> nodes) {
-        repair.become(nodes);
+    public void setNodes(List<ClusterNode> nodes) {
+        repair.setNodes(nodes);
     }
 
     /** Time passed. To be called every second, or more often. */
     public void tick(long nowNanos) {
         gac.tick(nowNanos);
-        if (ready && hasPieces) {
+        if (ready && hasChunks) {
             repair.tick(nowNanos);
         }
     }
@@ -144,39 +144,41 @@ public final class MemDs {
     private void receive(Address from, MetadataMessage message, long nowNanos) {
         switch (message) {
             case FindTable(long callId, String accountId, String name) ->
-                    tell(
+                    answerLookup(
                             from,
                             new TableFound(
                                     callId, tables.find(accountId, name), isCurrent(nowNanos)));
-            case FindPartition(long callId, TableId table, var spot) -> {
-                Optional<PartitionRoute> route = find(table, spot);
-                boolean isYetToCome = route.isEmpty() && tables.has(table);
-                tell(from, new PartitionFound(callId, route, !isYetToCome && isCurrent(nowNanos)));
+            case FindPartition(long callId, TableId table, var selector) -> {
+                Optional<PartitionRoute> route = find(table, selector);
+                boolean isPending = route.isEmpty() && tables.has(table);
+                answerLookup(
+                        from, new PartitionFound(callId, route, !isPending && isCurrent(nowNanos)));
             }
             case FindGroup(long callId, TableId table, GroupId group) ->
-                    tell(from, new GroupFound(callId, tables.partitions().find(table, group)));
-            case PushTables push -> take(from, push, List.of(), nowNanos);
-            case PushPieces(PushTables outlines, List<TablePiece> pieces) -> {
-                hasPieces = true;
-                take(from, outlines, pieces, nowNanos);
+                    answerLookup(
+                            from, new GroupFound(callId, tables.partitions().find(table, group)));
+            case PushTables push -> apply(from, push, List.of(), nowNanos);
+            case PushChunks(PushTables headers, List<TableChunk> chunks) -> {
+                hasChunks = true;
+                apply(from, headers, chunks, nowNanos);
             }
             case PushRoutes(var routes) ->
                     routes.forEach(route -> tables.partitions().put(route, true));
             case PushSplits(var splits) -> splits.forEach(tables.partitions()::put);
-            case CompareRoutes question -> {
+            case CompareRoutes request -> {
                 if (ready) { // Else nearly everything differs, and it has nothing to give.
-                    answer(from, repair.answer(question));
+                    answer(from, repair.answer(request));
                 }
             }
             case RoutesCompared answer -> repair.answered(from, answer, nowNanos);
             case ReplicasHeld _,
                     GroupsEnded _,
-                    ProgressTold _,
+                    ProgressReported _,
                     AskUsage _,
-                    UsageTold _,
+                    UsageReported _,
                     PushNodes _,
                     ContentsCounted _,
-                    TablesTaken _,
+                    TablesApplied _,
                     TableFound _,
                     GroupFound _,
                     PartitionFound _ ->
@@ -184,14 +186,14 @@ public final class MemDs {
         }
     }
 
-    private void tell(Address router, MetadataMessage found) {
-        questions++;
+    private void answerLookup(Address router, MetadataMessage found) {
+        lookups++;
         answer(router, found);
     }
 
     /** How many tables and partitions routers have asked for. */
-    public long questions() {
-        return questions;
+    public long lookups() {
+        return lookups;
     }
 
     private void answer(Address to, MetadataMessage message) {
@@ -200,72 +202,71 @@ public final class MemDs {
 
     /** Whether it knows which tables there are, and which not. */
     public boolean isCurrent(long nowNanos) {
-        return ready && currentAtNanos != null && nowNanos - currentAtNanos < DENIAL_NANOS;
+        return ready && currentAtNanos != null && nowNanos - currentAtNanos < LEASE_NANOS;
     }
 
-    private void take(Address from, PushTables push, List<TablePiece> pieces, long nowNanos) {
+    private void apply(Address from, PushTables push, List<TableChunk> chunks, long nowNanos) {
         Ballot sender = new Ballot(push.term(), from.node());
-        boolean begins = sender.isAbove(leadership);
-        if (!begins && (!sender.equals(leadership) || push.callId() < lastPush)) {
+        boolean isNewTerm = sender.isAbove(leadership);
+        if (!isNewTerm && (!sender.equals(leadership) || push.callId() < lastPush)) {
             return;
         }
-        if (begins) {
+        if (isNewTerm) {
             leadership = sender;
             gac.reportTo(from);
-            coveredUpTo = TableSlice.START;
+            coveredUpTo = TablePage.START;
             ready = false;
             answeredAtNanos.clear();
         } else if (push.callId() == lastPush) {
-            answer(from, new TablesTaken(lastPush, push.term(), ready));
+            answer(from, new TablesApplied(lastPush, push.term(), ready));
             return;
         }
         lastPush = push.callId();
-        prove(push.provenCallId(), nowNanos);
+        renewLease(push.confirmedCallId(), nowNanos);
         long changesBefore = tables.changes();
         push.removed().forEach(tables::remove);
         push.changed().forEach(tables::put);
-        take(push.slice(), pieces);
+        apply(push.page(), chunks);
         if (tables.changes() != changesBefore) {
             tablesChanged.run();
         }
-        answer(from, new TablesTaken(lastPush, push.term(), ready));
+        answer(from, new TablesApplied(lastPush, push.term(), ready));
     }
 
-    private void prove(long callId, long nowNanos) {
+    private void renewLease(long callId, long nowNanos) {
         Long answered = answeredAtNanos.get(callId);
         if (answered != null) {
             currentAtNanos = answered;
         }
         answeredAtNanos.headMap(callId, true).clear();
-        answeredAtNanos.values().removeIf(at -> nowNanos - at >= DENIAL_NANOS);
+        answeredAtNanos.values().removeIf(at -> nowNanos - at >= LEASE_NANOS);
         answeredAtNanos.put(lastPush, nowNanos);
     }
 
-    private void take(TableSlice slice, List<TablePiece> pieces) {
-        if (slice.equals(TableSlice.NOTHING)) {
+    private void apply(TablePage page, List<TableChunk> chunks) {
+        if (page.equals(TablePage.NOTHING)) {
             tables.replace(ALL_GONE);
-            coveredUpTo = TableSlice.START;
+            coveredUpTo = TablePage.START;
             ready = false;
             return;
         }
-        tables.replace(slice);
-        pieces.forEach(tables::put);
-        boolean goesOn =
-                slice.after().compareTo(coveredUpTo) <= 0
-                        && slice.upTo().compareTo(coveredUpTo) > 0;
-        if (goesOn && hasAllPartitions(slice, pieces)) {
-            coveredUpTo = slice.upTo();
+        tables.replace(page);
+        chunks.forEach(tables::put);
+        boolean extendsCoverage =
+                page.after().compareTo(coveredUpTo) <= 0 && page.upTo().compareTo(coveredUpTo) > 0;
+        if (extendsCoverage && hasAllPartitions(page, chunks)) {
+            coveredUpTo = page.upTo();
         }
-        if (coveredUpTo.equals(TableSlice.END)) {
+        if (coveredUpTo.equals(TablePage.END)) {
             ready = true;
         }
     }
 
     /** It may have been started anew between two pieces of a table. */
-    private boolean hasAllPartitions(TableSlice slice, List<TablePiece> pieces) {
-        return pieces.stream()
-                .filter(piece -> piece.table().compareTo(slice.after()) > 0)
-                .filter(piece -> piece.table().compareTo(slice.upTo()) <= 0)
+    private boolean hasAllPartitions(TablePage page, List<TableChunk> chunks) {
+        return chunks.stream()
+                .filter(chunk -> chunk.table().compareTo(page.after()) > 0)
+                .filter(chunk -> chunk.table().compareTo(page.upTo()) <= 0)
                 .allMatch(tables::isComplete);
     }
 
@@ -280,20 +281,21 @@ public final class MemDs {
     }
 
     /** Where a key of a table is. */
-    public Optional<PartitionRoute> find(TableId table, MetadataMessage.Spot spot) {
-        return tables.partitions().find(table, spot);
+    public Optional<PartitionRoute> find(
+            TableId table, MetadataMessage.PartitionSelector selector) {
+        return tables.partitions().find(table, selector);
     }
 
     /** The tables with the lowest identifiers. They may lack their partitions. */
-    public List<TableDescriptor> firstOutlines(int count) {
+    public List<TableDescriptor> firstHeaders(int count) {
         return tables.first(count);
     }
 
-    public Optional<TableDescriptor> outline(TableId table) {
+    public Optional<TableDescriptor> header(TableId table) {
         return tables.find(table);
     }
 
-    public Optional<TableDescriptor> outline(String accountId, String tableName) {
+    public Optional<TableDescriptor> header(String accountId, String tableName) {
         return tables.find(accountId, tableName);
     }
 

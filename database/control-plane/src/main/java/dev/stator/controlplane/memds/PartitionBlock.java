@@ -54,8 +54,8 @@ final class PartitionBlock {
         return writer.toBytes();
     }
 
-    /** The partition at a position, for {@link PartitionPacking} to read. */
-    BinaryReader packed(int position) {
+    /** The partition at a position, for {@link PartitionCodec} to read. */
+    BinaryReader encoded(int position) {
         return new BinaryReader(bytes, offsets[position], offsets[position + 1]);
     }
 
@@ -68,7 +68,7 @@ final class PartitionBlock {
             int middle = (low + high) >>> 1;
             int comparison = Long.compareUnsigned(heads[middle], head);
             if (comparison == 0) {
-                comparison = PartitionPacking.compareFirstKey(packed(middle), key);
+                comparison = PartitionCodec.compareFirstKey(encoded(middle), key);
             }
             if (comparison < 0 || (comparison == 0 && inclusive)) {
                 low = middle + 1;
@@ -80,7 +80,7 @@ final class PartitionBlock {
     }
 
     long group(int position) {
-        return PartitionPacking.group(packed(position));
+        return PartitionCodec.group(encoded(position));
     }
 
     /** Of a group that is in this block. */
@@ -93,29 +93,29 @@ final class PartitionBlock {
     }
 
     /** The same with one partition in the place of those between two positions, one or none. */
-    PartitionBlock with(int from, int to, KnownPartition added, PartitionPacking packing) {
-        byte[] packed = packing.pack(added);
+    PartitionBlock with(int from, int to, KnownPartition added, PartitionCodec codec) {
+        byte[] encoded = codec.encode(added);
         PartitionBlock one =
                 new PartitionBlock(
                         owner,
                         new long[] {added.partition().range().from().hash()},
-                        new int[] {0, packed.length},
-                        packed,
+                        new int[] {0, encoded.length},
+                        encoded,
                         0);
-        long changedHash = hash - hashOf(from, to, packing) + added.hash();
+        long changedHash = hash - hashOf(from, to, codec) + added.hash();
         return part(0, from, 0).followedBy(one).followedBy(part(to, size(), changedHash));
     }
 
     /** The partitions before a position, and those from it on. */
-    List<PartitionBlock> cutAt(int position, PartitionPacking packing) {
-        long later = hashOf(position, size(), packing);
+    List<PartitionBlock> splitAt(int position, PartitionCodec codec) {
+        long later = hashOf(position, size(), codec);
         return List.of(part(0, position, hash - later), part(position, size(), later));
     }
 
-    private long hashOf(int from, int to, PartitionPacking packing) {
+    private long hashOf(int from, int to, PartitionCodec codec) {
         long sum = 0;
         for (int i = from; i < to; i++) {
-            sum += packing.unpack(packed(i)).hash();
+            sum += codec.decode(encoded(i)).hash();
         }
         return sum;
     }

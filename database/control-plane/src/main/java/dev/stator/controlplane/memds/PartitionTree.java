@@ -8,10 +8,10 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.messages.MetadataMessage.Branch;
+import dev.stator.protocol.messages.MetadataMessage.CommittedSplit;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
-import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class PartitionTree {
     /** On average. Fewer cost memory; more make a change and a repair dearer. */
     private static final int BLOCK_PARTITIONS = 64;
 
-    private final PartitionPacking packing = new PartitionPacking();
+    private final PartitionCodec codec = new PartitionCodec();
     private final GroupIndex groups = new GroupIndex();
     private final RecentRoutes recent = new RecentRoutes();
     private PerkleTree<PartitionBlock> blocks = PerkleTree.empty(PartitionBlock::content);
@@ -45,12 +45,13 @@ final class PartitionTree {
     }
 
     /** Empty also where the partition that holds the spot is yet to be told. */
-    Optional<PartitionRoute> find(TableId owner, Spot spot) {
-        return switch (spot) {
-            case Spot.At(PlacementKey key) -> at(owner, key);
-            case Spot.Below(Optional<PlacementKey> key) when key.isPresent() ->
+    Optional<PartitionRoute> find(TableId owner, PartitionSelector selector) {
+        return switch (selector) {
+            case PartitionSelector.At(PlacementKey key) -> at(owner, key);
+            case PartitionSelector.Below(Optional<PlacementKey> key) when key.isPresent() ->
                     below(owner, key.get(), false).filter(route -> reaches(route, key.get()));
-            case Spot.Below _ -> last(owner).filter(route -> route.range().to() == null);
+            case PartitionSelector.Below _ ->
+                    last(owner).filter(route -> route.range().to() == null);
         };
     }
 
@@ -78,21 +79,21 @@ final class PartitionTree {
             return Optional.empty();
         }
         PartitionBlock block = found.value();
-        return Optional.of(packing.route(block.packed(block.countBelow(key, inclusive) - 1)));
+        return Optional.of(codec.route(block.encoded(block.countBelow(key, inclusive) - 1)));
     }
 
     private Optional<PartitionRoute> last(TableId owner) {
         Bytes next = prefix(new TableId(owner.value() + 1));
         return Optional.ofNullable(of(owner, blocks.lower(next)))
                 .map(Entry::value)
-                .map(block -> packing.route(block.packed(block.size() - 1)));
+                .map(block -> codec.route(block.encoded(block.size() - 1)));
     }
 
     /** Empty where the group is not one of that owner. */
     Optional<PartitionDescriptor> find(TableId owner, GroupId group) {
         return Optional.ofNullable(of(owner, blockOf(group)))
                 .map(Entry::value)
-                .map(block -> unpack(block, block.positionOf(group.value())).partition());
+                .map(block -> decode(block, block.positionOf(group.value())).partition());
     }
 
     private @Nullable Entry<PartitionBlock> blockOf(GroupId group) {
@@ -103,7 +104,7 @@ final class PartitionTree {
     /** In the order of their ranges. */
     List<KnownPartition> all(TableId owner) {
         List<KnownPartition> all = new ArrayList<>();
-        blocks.prefix(prefix(owner)).forEach(block -> all.addAll(unpack(block.value())));
+        blocks.prefix(prefix(owner)).forEach(block -> all.addAll(decode(block.value())));
         return all;
     }
 
@@ -132,7 +133,7 @@ final class PartitionTree {
         }
         PartitionBlock block = floor.value();
         int position = block.countBelow(from, true);
-        KnownPartition before = unpack(block, position - 1);
+        KnownPartition before = decode(block, position - 1);
         if (!before.partition().range().from().equals(from)) {
             insert(floor, position, key, partition);
             return true;
@@ -156,16 +157,16 @@ final class PartitionTree {
      * Divides the parent where it is known as it was right before the split. Else the split is
      * known, or an earlier one is missing, whose keys would be left without a partition.
      */
-    void put(MadeSplit split) {
+    void put(CommittedSplit split) {
         TableId owner = split.child().owner();
         PartitionDescriptor child = split.child().partition();
         KeyRange upper = child.range();
         boolean isNext =
-                find(owner, new Spot.Below(Optional.ofNullable(upper.to())))
+                find(owner, new PartitionSelector.Below(Optional.ofNullable(upper.to())))
                         .filter(last -> last.group().equals(split.parent()))
                         .map(PartitionRoute::range)
-                        .filter(whole -> Objects.equals(whole.to(), upper.to()))
-                        .filter(whole -> whole.from().compareTo(upper.from()) < 0)
+                        .filter(range -> Objects.equals(range.to(), upper.to()))
+                        .filter(range -> range.from().compareTo(upper.from()) < 0)
                         .isPresent();
         if (isNext) {
             PartitionDescriptor parent = find(owner, split.parent()).orElseThrow();
@@ -180,7 +181,7 @@ final class PartitionTree {
     }
 
     /** Whether every key of the owner is in a partition that is known. */
-    boolean isWhole(TableId owner) {
+    boolean coversAllKeys(TableId owner) {
         PlacementKey next = PlacementKey.FIRST;
         for (KnownPartition known : all(owner)) {
             if (!known.partition().range().from().equals(next)) {
@@ -199,15 +200,15 @@ final class PartitionTree {
             rest = next.value();
             blocks = blocks.without(next.key());
         }
-        add(key, rest.with(0, 0, new KnownPartition(partition, null), packing));
+        add(key, rest.with(0, 0, new KnownPartition(partition, null), codec));
     }
 
     private void insert(
             Entry<PartitionBlock> into, int position, Bytes key, PartitionDescriptor partition) {
         PartitionBlock grown =
-                into.value().with(position, position, new KnownPartition(partition, null), packing);
+                into.value().with(position, position, new KnownPartition(partition, null), codec);
         if (beginsBlock(partition.groupId())) {
-            List<PartitionBlock> parts = grown.cutAt(position, packing);
+            List<PartitionBlock> parts = grown.splitAt(position, codec);
             blocks = blocks.with(into.key(), parts.getFirst());
             add(key, parts.getLast());
         } else {
@@ -228,7 +229,7 @@ final class PartitionTree {
     }
 
     private void replace(Entry<PartitionBlock> in, int position, KnownPartition changed) {
-        blocks = blocks.with(in.key(), in.value().with(position, position + 1, changed, packing));
+        blocks = blocks.with(in.key(), in.value().with(position, position + 1, changed, codec));
     }
 
     /**
@@ -242,7 +243,7 @@ final class PartitionTree {
             return;
         }
         int position = block.value().positionOf(report.group().value());
-        KnownPartition before = unpack(block.value(), position);
+        KnownPartition before = decode(block.value(), position);
         GroupRoute known = before.report();
         if (known == null
                 || report.ballotRound() > known.ballotRound()
@@ -270,12 +271,12 @@ final class PartitionTree {
     }
 
     /** Adds what lies right below a prefix: branches, and the reports of a block that is there. */
-    void open(Bytes prefix, List<Branch> branches, List<GroupRoute> reports) {
+    void expand(Bytes prefix, List<Branch> branches, List<GroupRoute> reports) {
         PerkleTree.Fork<PartitionBlock> fork = blocks.fork(prefix);
         fork.prefixes().forEach(below -> branches.add(new Branch(below, digest(below))));
         PartitionBlock block = fork.value();
         if (block != null) {
-            for (KnownPartition known : unpack(block)) {
+            for (KnownPartition known : decode(block)) {
                 GroupRoute report = known.report();
                 if (report != null) {
                     reports.add(report);
@@ -284,12 +285,12 @@ final class PartitionTree {
         }
     }
 
-    private List<KnownPartition> unpack(PartitionBlock block) {
-        return IntStream.range(0, block.size()).mapToObj(i -> unpack(block, i)).toList();
+    private List<KnownPartition> decode(PartitionBlock block) {
+        return IntStream.range(0, block.size()).mapToObj(i -> decode(block, i)).toList();
     }
 
-    private KnownPartition unpack(PartitionBlock block, int position) {
-        return packing.unpack(block.packed(position));
+    private KnownPartition decode(PartitionBlock block, int position) {
+        return codec.decode(block.encoded(position));
     }
 
     /** The block if it is one of that owner, else null. */

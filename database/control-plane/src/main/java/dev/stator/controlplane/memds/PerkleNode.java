@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * least two children, so that the shape of a tree follows from its keys alone.
  */
 final class PerkleNode<V> {
-    static final Bytes DIGEST_OF_NOTHING = Bytes.wrap(sha256().digest());
+    static final Bytes EMPTY_DIGEST = Bytes.wrap(sha256().digest());
 
     private static final byte[] NO_BYTES = {};
 
@@ -95,16 +95,16 @@ final class PerkleNode<V> {
     /**
      * @param at where in a key the label of the node begins
      */
-    record Reached<V>(PerkleNode<V> node, int at) {}
+    record Subtree<V>(PerkleNode<V> node, int at) {}
 
     /** The highest node all of whose keys begin with the given bytes; null where no key does. */
-    @Nullable Reached<V> reach(byte[] prefix) {
+    @Nullable Subtree<V> subtree(byte[] prefix) {
         PerkleNode<V> node = this;
         int at = 0;
         while (true) {
             int common = node.common(prefix, at);
             if (at + common == prefix.length) {
-                return new Reached<>(node, at);
+                return new Subtree<>(node, at);
             }
             int index = common < node.label.length ? -1 : node.childIndex(prefix[at + common]);
             if (index < 0) {

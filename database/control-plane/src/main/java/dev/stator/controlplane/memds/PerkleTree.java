@@ -101,7 +101,7 @@ public final class PerkleTree<V> {
 
     /** The entries whose keys begin with the given bytes, in order. */
     public Iterable<Entry<V>> prefix(Bytes prefix) {
-        return () -> new Walk(ceiling(prefix), key -> key.startsWith(prefix));
+        return () -> new EntryIterator(ceiling(prefix), key -> key.startsWith(prefix));
     }
 
     /** The entries below a key, in order. */
@@ -111,28 +111,28 @@ public final class PerkleTree<V> {
 
     /** The entries above a key, in order. */
     public Iterable<Entry<V>> greaterThan(Bytes from) {
-        return () -> new Walk(higher(from), key -> true);
+        return () -> new EntryIterator(higher(from), key -> true);
     }
 
     /** The entries from a key on, in order. */
     public Iterable<Entry<V>> greaterOrEqual(Bytes from) {
-        return () -> new Walk(ceiling(from), key -> true);
+        return () -> new EntryIterator(ceiling(from), key -> true);
     }
 
     /** The entries from the first key on and below the second one, in order. */
     public Iterable<Entry<V>> between(Bytes from, Bytes to) {
-        return () -> new Walk(ceiling(from), key -> key.compareTo(to) < 0);
+        return () -> new EntryIterator(ceiling(from), key -> key.compareTo(to) < 0);
     }
 
     /** SHA-256 over the content of the tree: equal exactly where the trees hold the same. */
     public Bytes digest() {
-        return root == null ? PerkleNode.DIGEST_OF_NOTHING : root.digest(content);
+        return root == null ? PerkleNode.EMPTY_DIGEST : root.digest(content);
     }
 
     /** The same of the entries whose keys begin with the given bytes. */
     public Bytes digest(Bytes prefix) {
-        PerkleNode.Reached<V> top = root == null ? null : root.reach(prefix.unsafeArray());
-        return top == null ? PerkleNode.DIGEST_OF_NOTHING : top.node().digest(content);
+        PerkleNode.Subtree<V> top = root == null ? null : root.subtree(prefix.unsafeArray());
+        return top == null ? PerkleNode.EMPTY_DIGEST : top.node().digest(content);
     }
 
     /**
@@ -145,16 +145,16 @@ public final class PerkleTree<V> {
 
     /** Where the keys part that begin with the given bytes. */
     public Fork<V> fork(Bytes prefix) {
-        PerkleNode.Reached<V> top = root == null ? null : root.reach(prefix.unsafeArray());
+        PerkleNode.Subtree<V> top = root == null ? null : root.subtree(prefix.unsafeArray());
         return top == null ? new Fork<>(null, List.of()) : top.node().fork(prefix, top.at());
     }
 
     /** Steps from entry to entry, each found anew from the key of the one before. */
-    private final class Walk implements Iterator<Entry<V>> {
+    private final class EntryIterator implements Iterator<Entry<V>> {
         private final Predicate<Bytes> wanted;
         private @Nullable Entry<V> next;
 
-        Walk(@Nullable Entry<V> first, Predicate<Bytes> wanted) {
+        EntryIterator(@Nullable Entry<V> first, Predicate<Bytes> wanted) {
             this.wanted = wanted;
             this.next = first;
         }

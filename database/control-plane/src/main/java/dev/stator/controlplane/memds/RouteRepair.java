@@ -59,7 +59,7 @@ final class RouteRepair {
         this.turn = Long.hashCode(self.node().low());
     }
 
-    void become(List<ClusterNode> nodes) {
+    void setNodes(List<ClusterNode> nodes) {
         others =
                 NodeList.with(NodeRole.MEMDS, nodes).stream()
                         .map(ClusterNode::node)
@@ -87,14 +87,14 @@ final class RouteRepair {
         send.accept(new Envelope(self, other, new CompareRoutes(++lastCallId, branches)));
     }
 
-    RoutesCompared answer(CompareRoutes question) {
+    RoutesCompared answer(CompareRoutes request) {
         List<Branch> below = new ArrayList<>();
         List<GroupRoute> routes = new ArrayList<>();
-        question.branches().stream()
+        request.branches().stream()
                 .limit(BRANCHES_MAX)
                 .filter(this::differs)
-                .forEach(branch -> partitions.open(branch.prefix(), below, routes));
-        return new RoutesCompared(question.callId(), below, routes);
+                .forEach(branch -> partitions.expand(branch.prefix(), below, routes));
+        return new RoutesCompared(request.callId(), below, routes);
     }
 
     private boolean differs(Branch branch) {

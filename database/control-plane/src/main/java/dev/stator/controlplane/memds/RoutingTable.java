@@ -8,9 +8,9 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
+import dev.stator.protocol.messages.MetadataMessage.TableChunk;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
-import dev.stator.protocol.messages.MetadataMessage.TablePiece;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -78,26 +78,26 @@ final class RoutingTable {
                 .filter(table -> !table.isClosed());
     }
 
-    void put(TableEntry told) {
-        TableDescriptor table = told.table();
-        TableEntry entry = new TableEntry(table, told.version(), List.of());
+    void put(TableEntry pushed) {
+        TableDescriptor table = pushed.table();
+        TableEntry entry = new TableEntry(table, pushed.version(), List.of());
         TableEntry before = byId.get(idKey(table.id()));
-        boolean isNews = before == null || !before.table().equals(table);
-        if (isNews || !entry.equals(before)) { // Most are told again and again.
+        boolean isChanged = before == null || !before.table().equals(table);
+        if (isChanged || !entry.equals(before)) { // Most are told again and again.
             byId = byId.with(idKey(table.id()), entry);
             byName = byName.with(nameKey(table), entry);
         }
-        if (isNews) {
+        if (isChanged) {
             changes++;
-            Map<TableId, List<PartitionDescriptor>> present = table.partitionsByOwner();
+            Map<TableId, List<PartitionDescriptor>> current = table.partitionsByOwner();
             if (before != null) {
                 ownersOf(before).stream()
-                        .filter(id -> !present.containsKey(id))
+                        .filter(id -> !current.containsKey(id))
                         .forEach(this::drop);
             }
-            present.forEach(this::put);
+            current.forEach(this::put);
         }
-        told.routes().forEach(route -> partitions.put(route, isNews));
+        pushed.routes().forEach(route -> partitions.put(route, isChanged));
     }
 
     /** All partitions of an owner, or none where they come in pieces. */
@@ -117,23 +117,23 @@ final class RoutingTable {
         }
     }
 
-    void put(TablePiece piece) {
+    void put(TableChunk chunk) {
         Set<GroupId> changed = new HashSet<>();
-        for (OwnedPartition owned : piece.partitions()) {
+        for (OwnedPartition owned : chunk.partitions()) {
             if (has(owned.owner()) && partitions.put(owned.owner(), owned.partition())) {
                 changed.add(new GroupId(owned.partition().groupId()));
             }
         }
-        piece.routes().forEach(route -> partitions.put(route, changed.contains(route.group())));
+        chunk.routes().forEach(route -> partitions.put(route, changed.contains(route.group())));
     }
 
     /** Whether all partitions are known of the piece's table. Leaders may have told of more. */
-    boolean isComplete(TablePiece piece) {
-        TableEntry table = byId.get(idKey(piece.table()));
+    boolean isComplete(TableChunk chunk) {
+        TableEntry table = byId.get(idKey(chunk.table()));
         return table != null
                 && ownersOf(table).stream().mapToLong(partitions::count).sum()
-                        >= piece.partitionCount()
-                && ownersOf(table).stream().allMatch(partitions::isWhole);
+                        >= chunk.partitionCount()
+                && ownersOf(table).stream().allMatch(partitions::coversAllKeys);
     }
 
     private static Set<TableId> ownersOf(TableEntry table) {
@@ -162,20 +162,20 @@ final class RoutingTable {
     }
 
     /** Takes over a slice, and drops every other table that is in its range. */
-    void replace(TableSlice slice) {
+    void replace(TablePage page) {
         List<TableId> gone = new ArrayList<>();
-        for (Entry<TableEntry> entry : byId.greaterThan(idKey(slice.after()))) {
+        for (Entry<TableEntry> entry : byId.greaterThan(idKey(page.after()))) {
             TableId id = entry.value().table().id();
-            if (id.compareTo(slice.upTo()) > 0) {
+            if (id.compareTo(page.upTo()) > 0) {
                 break;
             }
             gone.add(id);
         }
-        for (TableEntry table : slice.tables()) {
+        for (TableEntry table : page.tables()) {
             gone.remove(table.table().id());
         }
         gone.forEach(this::remove);
-        slice.tables().forEach(this::put);
+        page.tables().forEach(this::put);
     }
 
     /** Equal at two MemDS nodes exactly where they know the same. */

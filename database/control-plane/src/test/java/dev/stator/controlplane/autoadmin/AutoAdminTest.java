@@ -26,7 +26,7 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message.DropReplica;
 import dev.stator.protocol.messages.Message.HostReplica;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.tables.SampleTables;
 import dev.stator.protocol.tables.TableChange;
@@ -512,8 +512,8 @@ class AutoAdminTest {
         List<Integer> told =
                 world.transmitted.stream()
                         .map(Envelope::message)
-                        .filter(PushPieces.class::isInstance)
-                        .map(push -> ((PushPieces) push).outlines().slice().tables().size())
+                        .filter(PushChunks.class::isInstance)
+                        .map(push -> ((PushChunks) push).headers().page().tables().size())
                         .toList();
         assertThat(told).isNotEmpty().allMatch(tables -> tables == 3);
     }
@@ -533,7 +533,7 @@ class AutoAdminTest {
         world.transmitted.clear();
         world.run(millis);
         return world.transmitted.stream()
-                .filter(envelope -> envelope.message() instanceof PushPieces)
+                .filter(envelope -> envelope.message() instanceof PushChunks)
                 .count();
     }
 

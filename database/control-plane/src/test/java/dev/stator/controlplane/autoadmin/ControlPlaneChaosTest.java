@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.controlplane.autoadmin.SmallWorld.Faults;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.tables.IndexWorkTest;
+import dev.stator.controlplane.autoadmin.tables.IndexWorkflowTest;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminRequest;
@@ -115,8 +115,8 @@ class ControlPlaneChaosTest {
                                 Optional.empty(),
                                 new LinkedHashMap<>()));
             }
-            case 6, 7 -> IndexWorkTest.add(name, "index-" + random.nextInt(2));
-            case 8, 9 -> IndexWorkTest.drop(name, "index-" + random.nextInt(2));
+            case 6, 7 -> IndexWorkflowTest.add(name, "index-" + random.nextInt(2));
+            case 8, 9 -> IndexWorkflowTest.drop(name, "index-" + random.nextInt(2));
             default -> new AdminRequest.DescribeTable(ACCOUNT, name);
         };
     }

@@ -22,9 +22,9 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
-import dev.stator.protocol.messages.MetadataMessage.TablesTaken;
+import dev.stator.protocol.messages.MetadataMessage.TablesApplied;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.partitions.PartitionReport;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
@@ -86,7 +86,9 @@ class ManyGroupsTest {
 
         long answersAtMillis = world.nowMillis + 2_000;
         world.isLost =
-                sent -> sent.message() instanceof TablesTaken && world.nowMillis < answersAtMillis;
+                sent ->
+                        sent.message() instanceof TablesApplied
+                                && world.nowMillis < answersAtMillis;
         world.run(4_000);
         assertThat(world.ask(new AdminRequest.ForwardedRead(new ControlCall.ListEvents())))
                 .isInstanceOf(AdminResponse.Answered.class)
@@ -108,7 +110,7 @@ class ManyGroupsTest {
                                 .filter(sent ->
                                         sent.from().equals(Address.admin(NODE_C))
                                                 && sent.to().equals(Address.memDs(NODE_A)))
-                                .flatMap(sent -> ((PushPieces) sent.message()).pieces().stream())
+                                .flatMap(sent -> ((PushChunks) sent.message()).chunks().stream())
                                 .mapToInt(piece -> piece.partitions().size())
                                 .sum())
                 .isEqualTo(33 * 64);

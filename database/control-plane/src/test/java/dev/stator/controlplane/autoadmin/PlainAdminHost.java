@@ -28,7 +28,7 @@ public interface PlainAdminHost extends AdminHost {
     }
 
     @Override
-    default void happened(String event) {}
+    default void logEvent(String event) {}
 
     @Override
     default void groupChanged(GroupRoute before, GroupRoute after) {}
@@ -44,7 +44,7 @@ public interface PlainAdminHost extends AdminHost {
     }
 
     @Override
-    default boolean settlesAtOnce() {
+    default boolean canFlushToNow() {
         return false;
     }
 

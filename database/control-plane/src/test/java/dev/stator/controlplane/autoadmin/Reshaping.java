@@ -110,7 +110,8 @@ final class Reshaping {
                                         new Envelope(
                                                 Address.storage(NODE_A),
                                                 Address.admin(node),
-                                                new SplitMessage.FindingsTold(List.of(finding)))));
+                                                new SplitMessage.FindingsReported(
+                                                        List.of(finding)))));
             }
         }
     }
@@ -119,7 +120,7 @@ final class Reshaping {
         if (envelope.message() instanceof SplitPartition asked) {
             split(envelope, asked);
         } else if (envelope.message()
-                instanceof MembershipMessage.TellRemoved(GroupId group, NodeId node)) {
+                instanceof MembershipMessage.NotifyRemoved(GroupId group, NodeId node)) {
             ReplicaDescriptor leader = world.host(envelope.to().node()).held.get(group);
             if (leader != null
                     && leader.members().stream().noneMatch(it -> it.node().equals(node))) {

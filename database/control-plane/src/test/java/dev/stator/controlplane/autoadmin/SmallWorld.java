@@ -21,13 +21,11 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
 import dev.stator.protocol.messages.Envelope;
-import dev.stator.protocol.messages.HealingMessage.AskNeed;
-import dev.stator.protocol.messages.HealingMessage.NeedTold;
 import dev.stator.protocol.messages.IndexMessage.DefineTable;
 import dev.stator.protocol.messages.IndexMessage.EndStreamShard;
 import dev.stator.protocol.messages.IndexMessage.TableDefined;
 import dev.stator.protocol.messages.MembershipMessage.ChangeMembers;
-import dev.stator.protocol.messages.MembershipMessage.TellRemoved;
+import dev.stator.protocol.messages.MembershipMessage.NotifyRemoved;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.Message.DropReplica;
 import dev.stator.protocol.messages.Message.HostReplica;
@@ -42,6 +40,8 @@ import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
 import dev.stator.protocol.messages.MetadataMessage.TableFound;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
+import dev.stator.protocol.messages.StreamRepairMessage.AskNeed;
+import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeUsage;
 import dev.stator.protocol.partitions.GroupRanges;
@@ -125,7 +125,7 @@ public final class SmallWorld {
                     SmallWorld.this::transmit,
                     new PlainAdminHost() {
                         @Override
-                        public void keyNamed(TableDescriptor table) {
+                        public void encryptionKeyNamed(TableDescriptor table) {
                             namedKeys.add(table);
                         }
 
@@ -400,7 +400,9 @@ public final class SmallWorld {
                                 new PartitionAnswer(call.callId(), response)));
             }
             case AskNeed ask ->
-                    reply(envelope, new NeedTold(ask.callId(), lackRecords.contains(host.node)));
+                    reply(
+                            envelope,
+                            new NeedReported(ask.callId(), lackRecords.contains(host.node)));
             case HostReplica(long callId, ReplicaDescriptor descriptor) -> {
                 GroupId group = descriptor.group();
                 assertThat(store.wasGiven(group)).as("hosted before it was committed").isTrue();
@@ -427,7 +429,7 @@ public final class SmallWorld {
                 ended = ended.with(groups.ranges());
                 checker.checkNoneHasEnded();
             }
-            case SplitPartition _, TellRemoved _ -> groupLeaders.accept(envelope);
+            case SplitPartition _, NotifyRemoved _ -> groupLeaders.accept(envelope);
             case DefineTable define -> defined(host, envelope, define);
             case EndStreamShard end -> endStreamShard(host, envelope, end);
             case Message other -> throw new AssertionError("not expected: " + other);

@@ -81,7 +81,7 @@ final class WorldChecker {
                             new StreamBounds(
                                     latest.label(), line.last().sinceLsn(), line.untilLsn()))
                     .isEqualTo(bounds);
-            assertThat(latest.isSettled()).isTrue();
+            assertThat(latest.isConfirmed()).isTrue();
         }
     }
 

@@ -12,17 +12,17 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MetadataMessage;
-import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
+import dev.stator.protocol.messages.MetadataMessage.CommittedSplit;
 import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.PushSplits;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.TableChunk;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
-import dev.stator.protocol.messages.MetadataMessage.TablePiece;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
 import dev.stator.protocol.tables.SampleTables;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
@@ -52,15 +52,15 @@ class AnnouncedSplitsTest {
     }
 
     private void push(TableDescriptor table, List<PartitionDescriptor> some) {
-        TableEntry outline = new TableEntry(table.outline(), 1, List.of());
-        TableSlice all = new TableSlice(TableSlice.START, TableSlice.END, List.of(outline));
+        TableEntry outline = new TableEntry(table.header(), 1, List.of());
+        TablePage all = new TablePage(TablePage.START, TablePage.END, List.of(outline));
         List<OwnedPartition> owned =
                 some.stream().map(each -> new OwnedPartition(table.id(), each)).toList();
         tell(
-                new PushPieces(
+                new PushChunks(
                         new PushTables(++pushes, 1, 0, List.of(), List.of(), all),
                         List.of(
-                                new TablePiece(
+                                new TableChunk(
                                         table.id(), table.partitions().size(), owned, List.of()))));
     }
 
@@ -68,7 +68,7 @@ class AnnouncedSplitsTest {
     private static PushSplits announcement(TableDescriptor table, int parent) {
         return new PushSplits(
                 List.of(
-                        new MadeSplit(
+                        new CommittedSplit(
                                 new GroupId(table.partitions().get(parent).groupId()),
                                 new OwnedPartition(
                                         table.id(), table.partitions().get(parent + 1)))));
@@ -86,7 +86,9 @@ class AnnouncedSplitsTest {
         tell(new PushRoutes(List.of(SampleTables.route(900, NODE_B, 1))));
 
         assertThat(known()).isEqualTo(split.partitions());
-        assertThat(memDs.find(FIRST.id(), new Spot.At(LATER)).flatMap(PartitionRoute::leader))
+        assertThat(
+                        memDs.find(FIRST.id(), new PartitionSelector.At(LATER))
+                                .flatMap(PartitionRoute::leader))
                 .contains(NODE_B);
 
         push(FIRST);
@@ -111,7 +113,7 @@ class AnnouncedSplitsTest {
         push(FIRST);
         push(SampleTables.active("other", 8, 1));
         tell(announcement(SampleTables.split(FIRST, 0, LATER, 900), 0));
-        assertThat(memDs.find(FIRST.id(), new Spot.At(LATER))).isEmpty();
+        assertThat(memDs.find(FIRST.id(), new PartitionSelector.At(LATER))).isEmpty();
     }
 
     @Test

@@ -25,13 +25,13 @@ import dev.stator.protocol.messages.MetadataMessage.FindTable;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.PartitionFound;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
 import dev.stator.protocol.messages.MetadataMessage.TableFound;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
-import dev.stator.protocol.messages.MetadataMessage.TablesTaken;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
+import dev.stator.protocol.messages.MetadataMessage.TablesApplied;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MemDsTest {
-    private static final TableId NOTHING = TableSlice.START;
+    private static final TableId NOTHING = TablePage.START;
 
     private final List<Message> answers = new ArrayList<>();
     private final MemDs memDs = newMemDs();
@@ -76,7 +76,7 @@ class MemDsTest {
                 callId - 1,
                 List.of(),
                 List.of(),
-                new TableSlice(TableSlice.START, TableSlice.END, List.of(tables)));
+                new TablePage(TablePage.START, TablePage.END, List.of(tables)));
     }
 
     private static PushTables changed(long callId, long term, TableEntry... tables) {
@@ -86,7 +86,7 @@ class MemDsTest {
                 callId - 1,
                 List.of(tables),
                 List.of(),
-                new TableSlice(NOTHING, NOTHING, List.of()));
+                new TablePage(NOTHING, NOTHING, List.of()));
     }
 
     private static PushTables removed(long callId, long term, long tableId) {
@@ -96,7 +96,7 @@ class MemDsTest {
                 callId - 1,
                 List.of(),
                 List.of(new TableId(tableId)),
-                new TableSlice(NOTHING, NOTHING, List.of()));
+                new TablePage(NOTHING, NOTHING, List.of()));
     }
 
     private static PushTables slice(long callId, long after, long upTo, TableEntry... tables) {
@@ -106,7 +106,7 @@ class MemDsTest {
                 callId - 1,
                 List.of(),
                 List.of(),
-                new TableSlice(new TableId(after), new TableId(upTo), List.of(tables)));
+                new TablePage(new TableId(after), new TableId(upTo), List.of(tables)));
     }
 
     private Optional<Long> tableIdOf(String name) {
@@ -114,7 +114,7 @@ class MemDsTest {
     }
 
     private PartitionRoute routeAt(long table, PlacementKey key) {
-        return memDs.find(new TableId(table), new Spot.At(key)).orElseThrow();
+        return memDs.find(new TableId(table), new PartitionSelector.At(key)).orElseThrow();
     }
 
     @Test
@@ -153,7 +153,7 @@ class MemDsTest {
         List<KeyRange> ranges = KeyRange.splitEvenly(4);
         for (int i = 0; i < ranges.size(); i++) {
             PlacementKey inside = ranges.get(i).from().next();
-            tell(new FindPartition(9, new TableId(2), new Spot.At(inside)));
+            tell(new FindPartition(9, new TableId(2), new PartitionSelector.At(inside)));
             assertThat(answers)
                     .containsExactly(
                             new PartitionFound(
@@ -174,22 +174,31 @@ class MemDsTest {
         tell(everything(1, 1, entry("one", 1, 4), entry("two", 2, 4), entry("three", 3, 4)));
         List<KeyRange> ranges = KeyRange.splitEvenly(4);
         TableId two = new TableId(2);
-        assertThat(memDs.find(two, new Spot.Below(Optional.empty())).orElseThrow().range())
+        assertThat(
+                        memDs.find(two, new PartitionSelector.Below(Optional.empty()))
+                                .orElseThrow()
+                                .range())
                 .isEqualTo(ranges.get(3));
         assertThat(
-                        memDs.find(two, new Spot.Below(Optional.of(ranges.get(2).from())))
+                        memDs.find(
+                                        two,
+                                        new PartitionSelector.Below(
+                                                Optional.of(ranges.get(2).from())))
                                 .orElseThrow()
                                 .range())
                 .isEqualTo(ranges.get(1));
-        assertThat(memDs.find(two, new Spot.Below(Optional.of(PlacementKey.FIRST)))).isEmpty();
-        assertThat(memDs.find(new TableId(4), new Spot.Below(Optional.empty()))).isEmpty();
-        assertThat(memDs.find(new TableId(4), new Spot.At(PlacementKey.FIRST))).isEmpty();
+        assertThat(memDs.find(two, new PartitionSelector.Below(Optional.of(PlacementKey.FIRST))))
+                .isEmpty();
+        assertThat(memDs.find(new TableId(4), new PartitionSelector.Below(Optional.empty())))
+                .isEmpty();
+        assertThat(memDs.find(new TableId(4), new PartitionSelector.At(PlacementKey.FIRST)))
+                .isEmpty();
     }
 
     @Test
     void isReadyOnceTheSlicesOfOneTermHaveCoveredEverything() {
         tell(slice(1, 0, 10, entry("orders", 7, 3)));
-        assertThat(answers).containsExactly(new TablesTaken(1, 1, false));
+        assertThat(answers).containsExactly(new TablesApplied(1, 1, false));
         tell(new FindTable(42, ACCOUNT, "missing"));
         assertThat(answers).containsExactly(new TableFound(42, Optional.empty(), false));
         tell(slice(2, 20, -1, entry("late", 25, 3)));
@@ -197,7 +206,7 @@ class MemDsTest {
         tell(slice(3, 10, 20));
         assertThat(memDs.isReady()).isFalse();
         tell(slice(4, 20, -1, entry("late", 25, 3)));
-        assertThat(answers).containsExactly(new TablesTaken(4, 1, true));
+        assertThat(answers).containsExactly(new TablesApplied(4, 1, true));
         tell(slice(5, 0, 10, entry("orders", 7, 3)));
         assertThat(memDs.isReady()).as("it stays ready").isTrue();
     }
@@ -215,7 +224,7 @@ class MemDsTest {
         nowNanos = 200;
         tell(changed(2, 1));
         assertThat(denies("missing")).isTrue();
-        nowNanos = 100 + MemDs.DENIAL_NANOS - 1;
+        nowNanos = 100 + MemDs.LEASE_NANOS - 1;
         assertThat(denies("missing")).isTrue();
         nowNanos++;
         assertThat(denies("missing")).as("it may have been made meanwhile").isFalse();
@@ -246,7 +255,7 @@ class MemDsTest {
                         0,
                         List.of(),
                         List.of(),
-                        new TableSlice(new TableId(10), TableSlice.END, List.of())));
+                        new TablePage(new TableId(10), TablePage.END, List.of())));
         assertThat(memDs.isReady()).isFalse();
     }
 
@@ -284,14 +293,15 @@ class MemDsTest {
         tell(changed(2, 1, entry("orders", 7, 3)));
         assertThat(answers).isEmpty();
         assertThat(tableIdOf("orders")).isEmpty();
-        assertThat(memDs.find(new TableId(7), new Spot.At(PlacementKey.FIRST))).isEmpty();
+        assertThat(memDs.find(new TableId(7), new PartitionSelector.At(PlacementKey.FIRST)))
+                .isEmpty();
     }
 
     @Test
     void aRepeatedPushIsConfirmedAgain() {
         tell(changed(1, 1, entry("orders", 7, 3)));
         tell(changed(1, 1, entry("orders", 7, 3)));
-        assertThat(answers).containsExactly(new TablesTaken(1, 1, false));
+        assertThat(answers).containsExactly(new TablesApplied(1, 1, false));
     }
 
     @Test
@@ -322,7 +332,8 @@ class MemDsTest {
         tell(changed(2, 1, entry("orders", 8, 3)));
         tell(removed(3, 1, 7));
         assertThat(tableIdOf("orders")).contains(8L);
-        assertThat(memDs.find(new TableId(7), new Spot.At(PlacementKey.FIRST))).isEmpty();
+        assertThat(memDs.find(new TableId(7), new PartitionSelector.At(PlacementKey.FIRST)))
+                .isEmpty();
         assertThat(routeAt(8, PlacementKey.FIRST).group()).isEqualTo(new GroupId(800));
     }
 

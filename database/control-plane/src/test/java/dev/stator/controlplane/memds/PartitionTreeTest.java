@@ -13,7 +13,7 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,12 +84,13 @@ class PartitionTreeTest {
 
         for (int i = 0; i < 1_000; i++) {
             PlacementKey key = key(random);
-            PartitionRoute found = tree.find(TABLE, new Spot.At(key)).orElseThrow();
+            PartitionRoute found = tree.find(TABLE, new PartitionSelector.At(key)).orElseThrow();
             assertThat(found.range()).isEqualTo(holder(table, key).range());
             assertThat(found.ballotRound()).isEqualTo(holder(table, key).groupId());
         }
         for (PartitionDescriptor partition : table.partitions()) {
-            Spot end = new Spot.Below(Optional.ofNullable(partition.range().to()));
+            PartitionSelector end =
+                    new PartitionSelector.Below(Optional.ofNullable(partition.range().to()));
             assertThat(tree.find(TABLE, end).map(PartitionRoute::range))
                     .contains(partition.range());
             assertThat(tree.find(TABLE, new GroupId(partition.groupId()))).contains(partition);
@@ -113,7 +114,7 @@ class PartitionTreeTest {
         assertThat(one.digest(Bytes.EMPTY)).isNotEqualTo(other.digest(Bytes.EMPTY));
 
         one.remove(TABLE);
-        PartitionTree never = toldInAnyOrder(table.outline(), random);
+        PartitionTree never = toldInAnyOrder(table.header(), random);
         assertThat(one.digest(Bytes.EMPTY)).isEqualTo(never.digest(Bytes.EMPTY));
         assertThat(one.find(TABLE, new GroupId(1_100))).isEmpty();
         for (long group : List.of(300L, 301L, 302L)) {
@@ -127,10 +128,14 @@ class PartitionTreeTest {
         PartitionTree tree = new PartitionTree();
         tree.put(TABLE, all.get(1));
 
-        assertThat(tree.find(TABLE, new Spot.At(all.get(0).range().from()))).isEmpty();
-        assertThat(tree.find(TABLE, new Spot.At(all.get(2).range().from()))).isEmpty();
-        assertThat(tree.find(TABLE, new Spot.Below(Optional.of(all.get(3).range().from()))))
+        assertThat(tree.find(TABLE, new PartitionSelector.At(all.get(0).range().from()))).isEmpty();
+        assertThat(tree.find(TABLE, new PartitionSelector.At(all.get(2).range().from()))).isEmpty();
+        assertThat(
+                        tree.find(
+                                TABLE,
+                                new PartitionSelector.Below(
+                                        Optional.of(all.get(3).range().from()))))
                 .isEmpty();
-        assertThat(tree.find(TABLE, new Spot.Below(Optional.empty()))).isEmpty();
+        assertThat(tree.find(TABLE, new PartitionSelector.Below(Optional.empty()))).isEmpty();
     }
 }

@@ -45,15 +45,18 @@ final class SourceFile {
     }
 
     void write(ProcessingEnvironment environment) throws IOException {
-        String place = environment.getElementUtils().getPackageOf(origin).toString();
+        String packageName = environment.getElementUtils().getPackageOf(origin).toString();
         String type =
                 block(kind + " " + name, members)
-                        .replaceAll(Pattern.quote(place + ".") + "(?=[A-Z])", "");
+                        .replaceAll(Pattern.quote(packageName + ".") + "(?=[A-Z])", "");
         try (Writer out =
-                environment.getFiler().createSourceFile(place + "." + name, origin).openWriter()) {
+                environment
+                        .getFiler()
+                        .createSourceFile(packageName + "." + name, origin)
+                        .openWriter()) {
             out.write(
                     "package %s;\n\n/** Generated from {@link %s}. */\n%s\n"
-                            .formatted(place, Names.of(origin), type));
+                            .formatted(packageName, Names.of(origin), type));
         }
     }
 }

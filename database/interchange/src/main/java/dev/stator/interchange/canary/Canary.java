@@ -39,23 +39,25 @@ public final class Canary {
         List<Outcome> outcomes = new ArrayList<>();
         boolean answers = true;
         for (Check check : checks) {
-            Conversation talk = new Conversation(connection, check);
-            if (!answers || !passes(check, talk, key)) {
-                talk.skipRest();
+            CheckSession session = new CheckSession(connection, check);
+            if (!answers || !passes(check, session, key)) {
+                session.skipRest();
             }
             if (outcomes.isEmpty()) {
                 answers =
-                        talk.outcomes().stream().noneMatch(it -> it.result() == Result.UNANSWERED);
+                        session.outcomes().stream()
+                                .noneMatch(it -> it.result() == Result.UNANSWERED);
             }
-            outcomes.addAll(talk.outcomes());
+            outcomes.addAll(session.outcomes());
         }
         return outcomes;
     }
 
-    private boolean passes(Check check, Conversation talk, String key) throws InterruptedException {
-        Items items = new Items(table, key, check.name(), UUID.randomUUID().toString());
-        ItemChecks direct = new ItemChecks(talk, items);
-        FeedChecks fed = new FeedChecks(talk, items);
+    private boolean passes(Check check, CheckSession session, String key)
+            throws InterruptedException {
+        CanaryItems items = new CanaryItems(table, key, check.name(), UUID.randomUUID().toString());
+        ItemChecks direct = new ItemChecks(session, items);
+        FeedChecks fed = new FeedChecks(session, items);
         try {
             switch (check) {
                 case ITEM -> direct.item();
@@ -68,7 +70,7 @@ public final class Canary {
                 case STREAM -> fed.stream();
             }
             return true;
-        } catch (Conversation.Ended failed) {
+        } catch (CheckSession.CheckFailedException failed) {
             return false;
         }
     }

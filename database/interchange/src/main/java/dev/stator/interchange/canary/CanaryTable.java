@@ -41,7 +41,7 @@ public record CanaryTable(String name, boolean hasStream) {
      * @throws UnusableException also if the table exists and is not a canary's
      */
     public boolean prepare(Connection connection) throws IOException, InterruptedException {
-        Connection.Reply table = call(connection, "DescribeTable", naming(), NOT_FOUND);
+        Connection.Reply table = call(connection, "DescribeTable", nameOnlyRequest(), NOT_FOUND);
         if (!table.isSuccess()) {
             call(connection, "CreateTable", definition(), "ResourceInUseException");
         }
@@ -50,7 +50,7 @@ public record CanaryTable(String name, boolean hasStream) {
 
     /** Returns whether the table exists and is ready for rounds. */
     public boolean isReady(Connection connection) throws IOException, InterruptedException {
-        return isReady(call(connection, "DescribeTable", naming(), NOT_FOUND));
+        return isReady(call(connection, "DescribeTable", nameOnlyRequest(), NOT_FOUND));
     }
 
     private boolean isReady(Connection.Reply description) throws UnusableException {
@@ -89,11 +89,11 @@ public record CanaryTable(String name, boolean hasStream) {
     }
 
     public void delete(Connection connection) throws IOException, InterruptedException {
-        call(connection, "DeleteTable", naming(), NOT_FOUND);
+        call(connection, "DeleteTable", nameOnlyRequest(), NOT_FOUND);
     }
 
     /** Returns a request that has only the table's name. */
-    String naming() {
+    String nameOnlyRequest() {
         return "{\"TableName\":\"" + name + "\"}";
     }
 
@@ -106,10 +106,10 @@ public record CanaryTable(String name, boolean hasStream) {
             return reply;
         }
         String problem = operation + ": " + reply.error();
-        boolean passes =
+        boolean isTransient =
                 reply.status() >= 500
                         || reply.errorType().equals("ThrottlingException")
                         || reply.errorType().equals("ResourceInUseException");
-        throw passes ? new IOException(problem) : new UnusableException(problem);
+        throw isTransient ? new IOException(problem) : new UnusableException(problem);
     }
 }

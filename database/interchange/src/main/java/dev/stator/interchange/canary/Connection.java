@@ -1,6 +1,6 @@
 package dev.stator.interchange.canary;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.json.ErrorAnswer;
 import dev.stator.interchange.json.Json;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public interface Connection {
             String message = ErrorAnswer.of(body).message();
             return errorType().isEmpty()
                     ? "HTTP status " + status
-                    : Shown.text(
+                    : DisplayText.text(
                             errorType() + (message.isEmpty() ? "" : ": " + message),
                             MESSAGE_CHARS_MAX);
         }

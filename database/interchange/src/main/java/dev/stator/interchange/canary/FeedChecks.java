@@ -1,59 +1,61 @@
 package dev.stator.interchange.canary;
 
-import dev.stator.interchange.canary.Conversation.Ended;
+import dev.stator.interchange.canary.CheckSession.CheckFailedException;
 import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The checks of what follows a write after a while: the global index and the stream. */
-record FeedChecks(Conversation talk, Items items) {
+record FeedChecks(CheckSession session, CanaryItems items) {
     private static final int SHARD_PAGES_MAX = 10;
 
-    void index() throws Ended, InterruptedException {
-        String mark = Items.text(items.value());
-        talk.ask(Call.PUT_ITEM, items.request("\"Item\":" + items.item(",\"mark\":" + mark)));
+    void index() throws CheckFailedException, InterruptedException {
+        String indexKey = CanaryItems.text(items.value());
+        session.ask(
+                Call.PUT_ITEM, items.request("\"Item\":" + items.item(",\"mark\":" + indexKey)));
         String query =
                 items.request(
                         """
                         "IndexName":"%s","KeyConditionExpression":"mark = :m",
                         "ExpressionAttributeValues":{":m":%s}\
                         """
-                                .formatted(CanaryTable.INDEX, mark));
-        talk.await(
-                () -> items.isAt(talk.ask(Call.QUERY, query), "/Items/0", 1),
+                                .formatted(CanaryTable.INDEX, indexKey));
+        session.await(
+                () -> items.isAt(session.ask(Call.QUERY, query), "/Items/0", 1),
                 "the index lacks the item");
-        talk.await(
-                () -> items.isAt(talk.ask(Call.GET_ITEM, items.about("")), "/Item", 1),
+        session.await(
+                () -> items.isAt(session.ask(Call.GET_ITEM, items.keyRequest("")), "/Item", 1),
                 "an eventually consistent read lacks the item");
-        talk.ask(Call.DELETE_ITEM, items.about(""));
+        session.ask(Call.DELETE_ITEM, items.keyRequest(""));
     }
 
-    void stream() throws Ended, InterruptedException {
+    void stream() throws CheckFailedException, InterruptedException {
         String arn =
-                talk.ask(Call.DESCRIBE_TABLE, items.table().naming())
+                session.ask(Call.DESCRIBE_TABLE, items.table().nameOnlyRequest())
                         .at("/Table/LatestStreamArn")
                         .text();
-        talk.expect(!arn.isEmpty(), "the table has no stream");
+        session.expect(!arn.isEmpty(), "the table has no stream");
         List<String> iterators = new ArrayList<>();
         for (String shard : openShards(arn)) {
             String request =
                     "{\"StreamArn\":\"%s\",\"ShardId\":\"%s\",\"ShardIteratorType\":\"LATEST\"}"
                             .formatted(arn, shard);
-            iterators.add(talk.ask(Call.GET_SHARD_ITERATOR, request).at("/ShardIterator").text());
+            iterators.add(
+                    session.ask(Call.GET_SHARD_ITERATOR, request).at("/ShardIterator").text());
         }
-        talk.ask(Call.PUT_ITEM, items.put());
-        talk.await(() -> readsOn(iterators), "the stream lacks the change");
-        talk.ask(Call.DELETE_ITEM, items.about(""));
+        session.ask(Call.PUT_ITEM, items.put());
+        session.await(() -> pollShards(iterators), "the stream lacks the change");
+        session.ask(Call.DELETE_ITEM, items.keyRequest(""));
     }
 
     /** Returns the shards without a listed child. One of them may have ended just now. */
-    private List<String> openShards(String arn) throws Ended, InterruptedException {
+    private List<String> openShards(String arn) throws CheckFailedException, InterruptedException {
         List<String> shards = new ArrayList<>();
         List<String> parents = new ArrayList<>();
         String start = "";
         for (int pages = 0; pages < SHARD_PAGES_MAX; pages++) {
             Json page =
-                    talk.ask(
+                    session.ask(
                             Call.DESCRIBE_STREAM, "{\"StreamArn\":\"%s\"%s}".formatted(arn, start));
             Json listed = page.at("/StreamDescription/Shards");
             shards.addAll(listed.texts("/ShardId"));
@@ -65,7 +67,7 @@ record FeedChecks(Conversation talk, Items items) {
             start = ",\"ExclusiveStartShardId\":\"" + last + "\"";
         }
         shards.removeAll(parents);
-        talk.expect(!shards.isEmpty(), "the stream has no shard");
+        session.expect(!shards.isEmpty(), "the stream has no shard");
         return shards;
     }
 
@@ -74,10 +76,12 @@ record FeedChecks(Conversation talk, Items items) {
      *
      * @return whether the change was read, or a shard has ended so that it may be in a new one
      */
-    private boolean readsOn(List<String> iterators) throws Ended, InterruptedException {
+    private boolean pollShards(List<String> iterators)
+            throws CheckFailedException, InterruptedException {
         for (int i = 0; i < iterators.size(); i++) {
             Json page =
-                    talk.ask(Call.GET_RECORDS, "{\"ShardIterator\":\"" + iterators.get(i) + "\"}");
+                    session.ask(
+                            Call.GET_RECORDS, "{\"ShardIterator\":\"" + iterators.get(i) + "\"}");
             iterators.set(i, page.at("/NextShardIterator").text());
             for (Json record : page.member("Records").list()) {
                 if (record.member("eventName").isPresent()

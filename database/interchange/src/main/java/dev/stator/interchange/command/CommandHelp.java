@@ -26,7 +26,7 @@ public record CommandHelp(CommandSpec spec) {
     private static final int WIDTH = 100;
     private static final int TERM_WIDTH_MAX = 24;
 
-    public record Row(String term, String text) {}
+    public record HelpRow(String term, String text) {}
 
     /** Makes this the help of a command and of its subcommands. */
     public static void install(CommandLine command) {
@@ -64,18 +64,18 @@ public record CommandHelp(CommandSpec spec) {
         return String.join(" ", words);
     }
 
-    public List<Row> arguments() {
+    public List<HelpRow> arguments() {
         return spec.positionalParameters().stream()
-                .map(argument -> new Row(term(argument), describe(argument)))
+                .map(argument -> new HelpRow(term(argument), describe(argument)))
                 .toList();
     }
 
     /** Returns the flags without those of the connection, {@code --help} and {@code --version}. */
-    public List<Row> ownFlags() {
+    public List<HelpRow> ownFlags() {
         return rows(flags().filter(flag -> flag.order() != CONNECTION && !isGeneral(flag)));
     }
 
-    public List<Row> connectionFlags() {
+    public List<HelpRow> connectionFlags() {
         return rows(flags().filter(flag -> flag.order() == CONNECTION));
     }
 
@@ -83,9 +83,11 @@ public record CommandHelp(CommandSpec spec) {
         return List.of(spec.usageMessage().footer());
     }
 
-    public List<Row> exitCodes() {
+    public List<HelpRow> exitCodes() {
         return new TreeMap<>(spec.usageMessage().exitCodeList())
-                .entrySet().stream().map(code -> new Row(code.getKey(), code.getValue())).toList();
+                .entrySet().stream()
+                        .map(code -> new HelpRow(code.getKey(), code.getValue()))
+                        .toList();
     }
 
     private Stream<OptionSpec> flags() {
@@ -96,8 +98,8 @@ public record CommandHelp(CommandSpec spec) {
         return flag.usageHelp() || flag.versionHelp();
     }
 
-    private static List<Row> rows(Stream<OptionSpec> flags) {
-        return flags.map(flag -> new Row(term(flag), describe(flag))).toList();
+    private static List<HelpRow> rows(Stream<OptionSpec> flags) {
+        return flags.map(flag -> new HelpRow(term(flag), describe(flag))).toList();
     }
 
     private static String term(OptionSpec flag) {
@@ -130,13 +132,13 @@ public record CommandHelp(CommandSpec spec) {
         }
         int nameWidth = commands().names().stream().mapToInt(String::length).max().orElse(0);
         for (CommandList.Group group : commands().groups()) {
-            List<Row> rows =
+            List<HelpRow> rows =
                     group.entries().stream()
-                            .map(each -> new Row(each.name(), each.summary()))
+                            .map(each -> new HelpRow(each.name(), each.summary()))
                             .toList();
             addRows(lines, " " + group.heading(), rows, nameWidth);
         }
-        List<Row> flags = new ArrayList<>(ownFlags());
+        List<HelpRow> flags = new ArrayList<>(ownFlags());
         flags.addAll(rows(flags().filter(flag -> isGeneral(flag))));
         addRows(lines, "Arguments:", arguments(), TERM_WIDTH_MAX);
         addRows(lines, "Flags:", flags, TERM_WIDTH_MAX);
@@ -157,11 +159,12 @@ public record CommandHelp(CommandSpec spec) {
         }
     }
 
-    private static void addRows(List<String> lines, String heading, List<Row> rows, int termWidth) {
+    private static void addRows(
+            List<String> lines, String heading, List<HelpRow> rows, int termWidth) {
         if (!rows.isEmpty()) {
             lines.addAll(List.of("", heading));
         }
-        for (Row row : rows) {
+        for (HelpRow row : rows) {
             String term = row.term();
             if (term.length() > termWidth) {
                 lines.add("  " + term);

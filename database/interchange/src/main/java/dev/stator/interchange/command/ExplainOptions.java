@@ -175,7 +175,7 @@ public final class ExplainOptions {
         return action.decision().equals("ALLOWED");
     }
 
-    public static String forPeople(AccessExplanation explanation) {
+    public static String asText(AccessExplanation explanation) {
         List<String> lines = new ArrayList<>();
         lines.add("as " + explanation.principalArn());
         for (ExplainedAction action : explanation.actions()) {

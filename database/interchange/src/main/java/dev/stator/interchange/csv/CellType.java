@@ -2,8 +2,8 @@ package dev.stator.interchange.csv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.json.Documents;
 import dev.stator.interchange.json.JsonWriter;
 import dev.stator.interchange.json.TypedValues;
@@ -38,18 +38,18 @@ public enum CellType {
     public static final class BadCellException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        private final transient Remark reason;
+        private final transient Diagnostic reason;
 
         BadCellException(String reason) {
-            this(Remark.of(reason));
+            this(Diagnostic.of(reason));
         }
 
-        BadCellException(Remark reason) {
+        BadCellException(Diagnostic reason) {
             super(reason.withFlags(), null, false, false);
             this.reason = reason;
         }
 
-        Remark reason() {
+        Diagnostic reason() {
             return reason;
         }
     }
@@ -118,7 +118,8 @@ public enum CellType {
         return switch (cell.strip().toLowerCase(Locale.ROOT)) {
             case "true" -> new AttributeValue.Bool(true);
             case "false" -> new AttributeValue.Bool(false);
-            default -> throw new BadCellException("neither true nor false: " + Shown.text(cell));
+            default ->
+                    throw new BadCellException("neither true nor false: " + DisplayText.text(cell));
         };
     }
 

@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
  * How the cells of a column become values.
  *
  * @param type null where each cell tells its own, see {@link ConsoleCells}
- * @param mark null where numbers are written as the API has them
+ * @param decimalMark null where numbers are written as the API has them
  */
-record Column(String name, @Nullable CellType type, @Nullable DecimalMark mark, Style style) {
+record Column(
+        String name, @Nullable CellType type, @Nullable DecimalMark decimalMark, Style style) {
     /** Whether an empty cell is an attribute that the item lacks. */
-    boolean lacks(boolean isQuoted) {
+    boolean omitsEmptyCell(boolean isQuoted) {
         // A spreadsheet may quote all cells, and only text and binaries can be empty.
         return style != Style.EXPORT || !isQuoted || (type != CellType.S && type != CellType.B);
     }
@@ -31,7 +32,7 @@ record Column(String name, @Nullable CellType type, @Nullable DecimalMark mark, 
         if (isNull) {
             return AttributeValue.Null.INSTANCE;
         }
-        String text = style == Style.EXPORT ? Formulas.unguard(cell) : cell;
-        return type.read(mark == null ? text : mark.plain(text.strip()));
+        String text = style == Style.EXPORT ? Formulas.unescape(cell) : cell;
+        return type.read(decimalMark == null ? text : decimalMark.normalize(text.strip()));
     }
 }

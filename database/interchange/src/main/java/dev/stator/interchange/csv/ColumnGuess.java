@@ -1,7 +1,7 @@
 package dev.stator.interchange.csv;
 
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -15,25 +15,25 @@ final class ColumnGuess {
     private static final int THOUSAND_DIGITS = 3;
     private static final String AROUND_DIGITS = "+-\u2212.,eE()%" + DecimalMark.BETWEEN_THOUSANDS;
 
-    private static final Remark NOTHING = Remark.of("");
+    private static final Diagnostic NOTHING = Diagnostic.of("");
 
     private final String name;
     private final char separator;
     private long cells;
     private long numeric;
     private long nulls;
-    private boolean point = true;
-    private boolean comma;
+    private boolean fitsPoint = true;
+    private boolean fitsComma;
 
     /** Whether a mark is there at all, and whether every one could stand between thousands. */
-    private final Mark commas = new Mark(',');
+    private final MarkUsage commas = new MarkUsage(',');
 
-    private final Mark points = new Mark('.');
+    private final MarkUsage points = new MarkUsage('.');
 
-    private boolean bool = true;
+    private boolean fitsBoolean = true;
     private String trueStyle = "";
-    private Remark against = NOTHING;
-    private Remark againstComma = NOTHING;
+    private Diagnostic pointMismatch = NOTHING;
+    private Diagnostic commaMismatch = NOTHING;
 
     /**
      * @param separator of the cells; beside a semicolon either mark may be the decimal one
@@ -41,19 +41,19 @@ final class ColumnGuess {
     ColumnGuess(String name, char separator) {
         this.name = name;
         this.separator = separator;
-        comma = separator != ',';
+        fitsComma = separator != ',';
     }
 
-    private static final class Mark {
+    private static final class MarkUsage {
         private final char mark;
         private boolean seen;
         private boolean thousands = true;
 
-        Mark(char mark) {
+        MarkUsage(char mark) {
             this.mark = mark;
         }
 
-        void lookAt(String cell) {
+        void observe(String cell) {
             int at = cell.indexOf(mark);
             if (at >= 0) {
                 seen = true;
@@ -65,7 +65,7 @@ final class ColumnGuess {
             }
         }
 
-        boolean isDoubtful() {
+        boolean isAmbiguous() {
             return seen && thousands;
         }
     }
@@ -73,53 +73,54 @@ final class ColumnGuess {
     void add(String cell, long line) {
         cells++;
         nulls += cell.equals(ConsoleCells.NULL) ? 1 : 0;
-        lookAtNumber(cell, line);
-        if (bool) {
+        observeNumber(cell, line);
+        if (fitsBoolean) {
             String lower = cell.toLowerCase(Locale.ROOT);
             String style = styleOf(cell);
-            bool =
+            fitsBoolean =
                     (lower.equals("true") || lower.equals("false"))
                             && (trueStyle.isEmpty() || trueStyle.equals(style));
             trueStyle = style;
         }
     }
 
-    private void lookAtNumber(String cell, long line) {
+    private void observeNumber(String cell, long line) {
         boolean pointed = isNumber(cell, '.');
-        point &= pointed;
-        points.lookAt(cell);
-        if (comma) {
-            comma = isNumber(cell, ',');
-            commas.lookAt(cell);
-            againstComma = comma ? NOTHING : told(cell, line);
+        fitsPoint &= pointed;
+        points.observe(cell);
+        if (fitsComma) {
+            fitsComma = isNumber(cell, ',');
+            commas.observe(cell);
+            commaMismatch = fitsComma ? NOTHING : whyNotNumber(cell, line);
         }
         if (looksNumeric(cell)) {
             numeric++;
         }
-        if (against.fact().isEmpty() && !pointed) {
-            against = told(cell, line);
+        if (pointMismatch.fact().isEmpty() && !pointed) {
+            pointMismatch = whyNotNumber(cell, line);
         }
     }
 
-    private Remark told(String cell, long line) {
-        String told = "\"" + Shown.text(cell) + "\" in line " + line;
+    private Diagnostic whyNotNumber(String cell, long line) {
+        String cellAndLine = "\"" + DisplayText.text(cell) + "\" in line " + line;
         if (cell.equals(ConsoleCells.NULL)) {
-            return new Remark(
-                    told + " is no number",
+            return new Diagnostic(
+                    cellAndLine + " is no number",
                     "; "
-                            + Shown.flag("--types", name, "N")
+                            + DisplayText.flag("--types", name, "N")
                             + " imports numbers and nulls from the column",
                     "; "
-                            + Shown.flag("the heading", name, "N")
+                            + DisplayText.flag("the heading", name, "N")
                             + ", with a type in the key's heading too and 'null for null, imports numbers and nulls");
         }
         return DecimalMark.isNumber(cell)
-                ? Remark.ofType(
-                        told + " would change if it were stored as a number",
+                ? Diagnostic.ofType(
+                        cellAndLine + " would change if it were stored as a number",
                         name,
                         "N",
                         "imports it as numbers")
-                : Remark.ofType(told + " is no number", name, "N", "refuses such rows only");
+                : Diagnostic.ofType(
+                        cellAndLine + " is no number", name, "N", "refuses such rows only");
     }
 
     /** Lower case, upper case, or a capital first. */
@@ -149,12 +150,12 @@ final class ColumnGuess {
             }
         }
         int integerEnd = markAt < 0 ? length : markAt;
-        boolean zeroBefore = cell.startsWith("0", first) && integerEnd - first > 1;
-        boolean zeroBehind = markAt >= 0 && (markAt == length - 1 || cell.endsWith("0"));
+        boolean hasLeadingZero = cell.startsWith("0", first) && integerEnd - first > 1;
+        boolean hasTrailingZero = markAt >= 0 && (markAt == length - 1 || cell.endsWith("0"));
         return digits > 0
                 && digits <= DIGITS_MAX
-                && !zeroBefore
-                && !zeroBehind
+                && !hasLeadingZero
+                && !hasTrailingZero
                 && (nonZero || first == 0);
     }
 
@@ -178,42 +179,44 @@ final class ColumnGuess {
         if (cells == 0) {
             return CellType.S;
         }
-        if ((point && !isDoubtful()) || hasDecimalComma()) {
+        if ((fitsPoint && !isAmbiguous()) || hasDecimalComma()) {
             return CellType.N;
         }
-        return bool ? CellType.BOOL : CellType.S;
+        return fitsBoolean ? CellType.BOOL : CellType.S;
     }
 
     /** Whether its numbers are written with a comma. */
     boolean hasDecimalComma() {
-        return comma && commas.seen && !commas.thousands;
+        return fitsComma && commas.seen && !commas.thousands;
     }
 
     /** Whether one cannot know if 1.234 is more than a thousand. */
-    private boolean isDoubtful() {
-        return (comma && commas.isDoubtful()) || (point && separator == ';' && points.isDoubtful());
+    private boolean isAmbiguous() {
+        return (fitsComma && commas.isAmbiguous())
+                || (fitsPoint && separator == ';' && points.isAmbiguous());
     }
 
     /** What one may want to know of a column that could have been numbers. */
-    Optional<Remark> note() {
-        boolean wasNear = type() == CellType.S && 2 * numeric > cells - nulls;
-        if (isDoubtful()) {
-            Remark typed =
-                    Remark.ofType(
-                            Shown.text(name)
+    Optional<Diagnostic> warning() {
+        boolean isMostlyNumeric = type() == CellType.S && 2 * numeric > cells - nulls;
+        if (isAmbiguous()) {
+            Diagnostic typed =
+                    Diagnostic.ofType(
+                            DisplayText.text(name)
                                     + ": text, since its comma or point may separate thousands or decimals",
                             name,
                             "N",
                             "imports it as numbers");
             return Optional.of(
-                    new Remark(
+                    new Diagnostic(
                             typed.fact(),
-                            typed.byFlags() + ", with --decimal-comma if that is what it is",
-                            typed.byFile() + " once they are written like 1234.56"));
+                            typed.flagAdvice() + ", with --decimal-comma if that is what it is",
+                            typed.fileAdvice() + " once they are written like 1234.56"));
         }
-        Remark cause = commas.seen && !againstComma.fact().isEmpty() ? againstComma : against;
-        return wasNear
-                ? Optional.of(cause.after(Shown.text(name) + ": text, since "))
+        Diagnostic cause =
+                commas.seen && !commaMismatch.fact().isEmpty() ? commaMismatch : pointMismatch;
+        return isMostlyNumeric
+                ? Optional.of(cause.withPrefix(DisplayText.text(name) + ": text, since "))
                 : Optional.empty();
     }
 }

@@ -34,7 +34,7 @@ public final class CsvColumns {
     }
 
     /** Makes room for an item; returns false if there is none. */
-    public synchronized boolean see(Item item) {
+    public synchronized boolean add(Item item) {
         for (Map.Entry<String, AttributeValue> attribute : item.attributes().entrySet()) {
             CellType type = CellType.of(attribute.getValue());
             types.merge(attribute.getKey(), type, CsvColumns::common);
@@ -64,7 +64,7 @@ public final class CsvColumns {
         csv.writeRecord(
                 names.stream()
                         .map(name ->
-                                Formulas.guardName(name)
+                                Formulas.escapeName(name)
                                         + ":"
                                         + types.getOrDefault(name, CellType.S))
                         .toList());
@@ -88,6 +88,6 @@ public final class CsvColumns {
         }
         String cell = type.write(value);
         // A negative number is a number to a spreadsheet, too.
-        return type == CellType.N ? cell : Formulas.guard(cell);
+        return type == CellType.N ? cell : Formulas.escape(cell);
     }
 }

@@ -3,14 +3,14 @@ package dev.stator.interchange.csv;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.BrokenRecord;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
+import dev.stator.interchange.FilePosition;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Notes;
 import dev.stator.interchange.OversizeRecord;
-import dev.stator.interchange.Place;
 import dev.stator.interchange.RecordReader;
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
-import dev.stator.interchange.csv.CsvRow.Flaw;
+import dev.stator.interchange.WarningSink;
+import dev.stator.interchange.csv.CsvRow.Defect;
 import dev.stator.interchange.csv.Heading.Style;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
@@ -39,11 +39,11 @@ public final class CsvItemReader implements RecordReader {
     private final int namedWidth;
     private final boolean isNumbered;
     private final boolean isPadded;
-    private final Notes notes;
-    private final Tally shortRows;
-    private final Tally quotesAsText;
-    private final Tally spanningRows;
-    private final Tally headers;
+    private final WarningSink warnings;
+    private final RowWarnings shortRows;
+    private final RowWarnings quotesAsText;
+    private final RowWarnings spanningRows;
+    private final RowWarnings headers;
     private final CsvRows rows;
     private @Nullable CsvRow last;
 
@@ -56,105 +56,111 @@ public final class CsvItemReader implements RecordReader {
      * Looks through the file for the types of columns, unless they are known.
      *
      * @param head the beginning of the text
-     * @param notes hears what was guessed or left out, now and while rows are read
+     * @param warnings hears what was guessed or left out, now and while rows are read
      */
-    public CsvItemReader(Source source, String file, byte[] head, CsvOptions options, Notes notes)
+    public CsvItemReader(
+            Source source, String file, byte[] head, CsvOptions options, WarningSink warnings)
             throws IOException {
         this.file = file;
-        this.notes = notes;
-        layout = CsvLayout.of(head, file, options, notes);
-        ColumnSurvey survey = new ColumnSurvey(layout, options);
-        if (survey.needsAllRows()) {
-            try (CsvRows all = new CsvRows(source.open(), file, layout.shape())) {
-                for (CsvRow row = below(all); row != null; row = below(all)) {
-                    survey.add(row);
+        this.warnings = warnings;
+        layout = CsvLayout.of(head, file, options, warnings);
+        ColumnInference inference = new ColumnInference(layout, options);
+        if (inference.needsAllRows()) {
+            try (CsvRows all = new CsvRows(source.open(), file, layout.dialect())) {
+                for (CsvRow row = nextDataRow(all); row != null; row = nextDataRow(all)) {
+                    inference.add(row);
                 }
             }
         } else {
-            layout.sample().forEach(survey::add);
+            layout.sample().forEach(inference::add);
         }
-        columns = survey.columns(notes);
-        isNumbered = survey.isNumbered();
+        columns = inference.columns(warnings);
+        isNumbered = inference.isNumbered();
         isPadded = layout.isPadded();
         namedWidth = layout.namedWidth();
-        shortRows = new Tally(Flaw.lenient("have fewer cells than the header", "them"), notes);
+        shortRows =
+                new RowWarnings(
+                        Defect.lenient("have fewer cells than the header", "them"), warnings);
         quotesAsText =
-                new Tally(Flaw.lenient("have a quote that is taken for text", "them"), notes);
-        spanningRows = new Tally(Remark.of("have a cell with lines that look like rows"), notes);
-        headers = new Tally(Remark.of("repeat the header, and are left out"), notes);
-        rows = new CsvRows(source.open(), file, layout.shape());
+                new RowWarnings(
+                        Defect.lenient("have a quote that is taken for text", "them"), warnings);
+        spanningRows =
+                new RowWarnings(
+                        Diagnostic.of("have a cell with lines that look like rows"), warnings);
+        headers = new RowWarnings(Diagnostic.of("repeat the header, and are left out"), warnings);
+        rows = new CsvRows(source.open(), file, layout.dialect());
     }
 
     /** Returns the next row below the header. */
-    private @Nullable CsvRow below(CsvRows from) throws IOException {
+    private @Nullable CsvRow nextDataRow(CsvRows from) throws IOException {
         CsvRow row = from.next();
-        while (row != null && row.line() <= layout.shape().headerLine()) {
+        while (row != null && row.line() <= layout.dialect().headerLine()) {
             row = from.next();
         }
         return row;
     }
 
     @Override
-    public byte[] heading() {
+    public byte[] header() {
         CsvRow header = layout.header();
         return header == null ? new byte[0] : header.text();
     }
 
     @Override
     public @Nullable ItemRecord next() throws IOException {
-        for (CsvRow row = below(rows); row != null; row = below(rows)) {
+        for (CsvRow row = nextDataRow(rows); row != null; row = nextDataRow(rows)) {
             if (layout.repeatsHeader(row)) {
-                headers.add(row, () -> Remark.of("repeats the header; it is left out"));
+                headers.add(row, () -> Diagnostic.of("repeats the header; it is left out"));
             } else {
                 last = row;
                 return record(row);
             }
         }
-        List.of(shortRows, quotesAsText, spanningRows, headers).forEach(Tally::finish);
-        noteTotals(last);
+        List.of(shortRows, quotesAsText, spanningRows, headers).forEach(RowWarnings::finish);
+        warnOfTotals(last);
         last = null;
         return null;
     }
 
     private ItemRecord record(CsvRow row) {
-        Place place = new Place(file, row.line(), 1);
-        if (row.flaw() == Flaw.OVERSIZE) {
-            return new OversizeRecord(place, rows.oversize());
+        FilePosition position = new FilePosition(file, row.line(), 1);
+        if (row.defect() == Defect.OVERSIZE) {
+            return new OversizeRecord(position, rows.oversize());
         }
         if (row.isBroken()) {
-            return new BrokenRecord(place, row.flaw().remark(), row.text());
+            return new BrokenRecord(position, row.defect().diagnostic(), row.text());
         }
         if (row.cells().size() < namedWidth) {
-            if (layout.shape().rules() == CsvOptions.Rules.STRICT) {
-                return new BrokenRecord(place, "the row " + shortness(row), row.text());
+            if (layout.dialect().rules() == CsvOptions.Rules.STRICT) {
+                return new BrokenRecord(position, "the row " + describeShortRow(row), row.text());
             }
             shortRows.add(
                     row,
                     () ->
-                            Flaw.lenient(
+                            Defect.lenient(
                                     "%s: \"%s\" fills the first columns"
-                                            .formatted(shortness(row), row.shown()),
+                                            .formatted(describeShortRow(row), row.excerpt()),
                                     "such rows"));
         }
-        if (row.flaw() != Flaw.NONE) {
-            (row.flaw() == Flaw.SPANS_ROWS ? spanningRows : quotesAsText)
-                    .add(row, () -> row.flaw().remark().after("has "));
+        if (row.defect() != Defect.NONE) {
+            (row.defect() == Defect.SPANS_ROWS ? spanningRows : quotesAsText)
+                    .add(row, () -> row.defect().diagnostic().withPrefix("has "));
         }
-        return new Row(row, place);
+        return new Row(row, position);
     }
 
-    private String shortness(CsvRow row) {
+    private String describeShortRow(CsvRow row) {
         int cells = row.cells().size();
         return "has %d %s, the header has %d"
                 .formatted(cells, cells == 1 ? "cell" : "cells", namedWidth);
     }
 
     /** Sums below a table are no item, and look like one. */
-    private void noteTotals(@Nullable CsvRow row) {
+    private void warnOfTotals(@Nullable CsvRow row) {
         if (row != null
                 && !row.isBroken()
                 && TOTALS.matcher(row.cells().getFirst().strip()).matches()) {
-            notes.accept(
+            warnings.accept(
                     "line %d begins with \"%s\": if it holds sums, remove it; it is taken for an item"
                             .formatted(row.line(), row.cells().getFirst().strip()));
         }
@@ -167,16 +173,16 @@ public final class CsvItemReader implements RecordReader {
 
     private final class Row implements ItemRecord {
         private final CsvRow row;
-        private final Place place;
+        private final FilePosition position;
 
-        Row(CsvRow row, Place place) {
+        Row(CsvRow row, FilePosition position) {
             this.row = row;
-            this.place = place;
+            this.position = position;
         }
 
         @Override
-        public Place place() {
-            return place;
+        public FilePosition position() {
+            return position;
         }
 
         @Override
@@ -199,16 +205,18 @@ public final class CsvItemReader implements RecordReader {
                 if (column.style() == Style.PLAIN || (isPadded && !isQuoted)) {
                     cell = cell.strip();
                 }
-                if (cell.isEmpty() && column.lacks(isQuoted)) {
+                if (cell.isEmpty() && column.omitsEmptyCell(isQuoted)) {
                     continue;
                 }
                 if (column.name().isEmpty()) {
-                    throw bad(i, Remark.of("the header has no name for this cell"));
+                    throw bad(i, Diagnostic.of("the header has no name for this cell"));
                 }
                 if (!item.put(column.name(), value(i, column, cell))) {
                     throw bad(
                             i,
-                            Remark.of(Shown.text(column.name()) + ": has a value in two columns"));
+                            Diagnostic.of(
+                                    DisplayText.text(column.name())
+                                            + ": has a value in two columns"));
                 }
             }
             return new Change.Put(item.toItem());
@@ -222,12 +230,12 @@ public final class CsvItemReader implements RecordReader {
             try {
                 return column.read(CsvRow.text(cell));
             } catch (CellType.BadCellException e) {
-                throw bad(index, e.reason().after(Shown.text(column.name()) + ": "));
+                throw bad(index, e.reason().withPrefix(DisplayText.text(column.name()) + ": "));
             }
         }
 
-        private BadRecordException bad(int index, Remark reason) {
-            return new BadRecordException(new Place(file, row.line(), 1L + index), reason);
+        private BadRecordException bad(int index, Diagnostic reason) {
+            return new BadRecordException(new FilePosition(file, row.line(), 1L + index), reason);
         }
     }
 }

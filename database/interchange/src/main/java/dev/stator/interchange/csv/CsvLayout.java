@@ -1,9 +1,9 @@
 package dev.stator.interchange.csv;
 
-import dev.stator.interchange.Notes;
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.WarningSink;
 import dev.stator.interchange.csv.Heading.Style;
 import dev.stator.interchange.text.TextFile;
 import java.io.IOException;
@@ -22,15 +22,18 @@ import org.jspecify.annotations.Nullable;
  * @param sample the first rows below the header
  */
 record CsvLayout(
-        CsvRows.Shape shape, @Nullable CsvRow header, List<Heading> headings, List<CsvRow> sample) {
+        CsvRows.Dialect dialect,
+        @Nullable CsvRow header,
+        List<Heading> headings,
+        List<CsvRow> sample) {
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
     /** Looks at the beginning of a table. */
-    static CsvLayout of(byte[] head, String file, CsvOptions options, Notes notes)
+    static CsvLayout of(byte[] head, String file, CsvOptions options, WarningSink warnings)
             throws IOException {
         CsvSample sample = CsvSample.best(head, options);
         if (!options.columns().isEmpty()) {
-            return withGivenNames(sample, options, notes).checked(file, options);
+            return withGivenNames(sample, options, warnings).checked(file, options);
         }
         if (sample.rows().isEmpty()) {
             throw new UnreadableFileException(file, "holds neither a header nor rows");
@@ -39,24 +42,24 @@ record CsvLayout(
         checkReadable(header, file);
         List<Heading> headings = new ArrayList<>(Heading.of(header, options.keys()));
         for (String key : options.keys()) {
-            takeForKey(key, headings, notes);
+            matchKeyColumn(key, headings, warnings);
         }
         boolean isRecognised = options.separator() == null && !sample.isHinted();
         boolean isOneColumn =
                 isRecognised
                         && headings.size() == 1
                         && (headings.getFirst().type() != null || !sample.mostlyHas(1));
-        CsvSample cut = isOneColumn ? CsvSample.of(head, CsvRows.NO_SEPARATOR, options) : sample;
-        CsvLayout layout = of(cut, header, headings, options).checked(file, options);
+        CsvSample parsed = isOneColumn ? CsvSample.of(head, CsvRows.NO_SEPARATOR, options) : sample;
+        CsvLayout layout = of(parsed, header, headings, options).checked(file, options);
         if (isOneColumn && sample.rows().stream().anyMatch(row -> row.cells().size() > 1)) {
-            notes.remark(
-                    new Remark(
+            warnings.warn(
+                    new Diagnostic(
                             "the header has one column, so each line is one cell, with its commas",
                             "; --separator names a separator",
                             "; give the header a name for each cell if that is wrong"));
         }
-        noteAbove(header, sample, notes);
-        noteTypesInNames(header, headings, notes);
+        warnOfRowsAbove(header, sample, warnings);
+        warnOfTypesInNames(header, headings, warnings);
         return layout;
     }
 
@@ -70,7 +73,7 @@ record CsvLayout(
         long line = header != null ? header.line() : sample.isHinted() ? 1 : 0;
         boolean isExported = headings.stream().anyMatch(each -> each.type() != null);
         return new CsvLayout(
-                new CsvRows.Shape(
+                new CsvRows.Dialect(
                         sample.separator(), options.rules(), line, headings.size(), isExported),
                 header,
                 headings,
@@ -78,7 +81,7 @@ record CsvLayout(
     }
 
     private static CsvLayout withGivenNames(
-            CsvSample sample, CsvOptions options, Consumer<String> notes) {
+            CsvSample sample, CsvOptions options, Consumer<String> warnings) {
         List<Heading> headings = options.columns().stream().map(Heading::plain).toList();
         if (sample.rows().isEmpty()) {
             return of(sample, null, headings, options);
@@ -90,11 +93,11 @@ record CsvLayout(
             same += found.get(i).resembles(headings.get(i).name()) ? 1 : 0;
         }
         if (2 * same > headings.size()) {
-            notes.accept("line " + first.line() + " has the names of --columns; it is left out");
+            warnings.accept("line " + first.line() + " has the names of --columns; it is left out");
             return of(sample, first, headings, options);
         }
         if (same > 0) {
-            notes.accept(
+            warnings.accept(
                     "line "
                             + first.line()
                             + " has some of the names of --columns, and is taken for an item;"
@@ -106,53 +109,60 @@ record CsvLayout(
     private static void checkReadable(CsvRow header, String file) throws UnreadableFileException {
         if (header.isBroken()) {
             throw new UnreadableFileException(
-                    file, header.flaw().remark().after("line " + header.line() + ": "));
+                    file, header.defect().diagnostic().withPrefix("line " + header.line() + ": "));
         }
         for (String cell : header.cells()) {
             if (!CsvRow.isAscii(cell) && !TextFile.isUtf8(CsvRow.bytes(cell))) {
                 throw new UnreadableFileException(
                         file,
-                        TextFile.notUtf8(CsvRow.bytes(cell)).after("line " + header.line() + ": "));
+                        TextFile.notUtf8(CsvRow.bytes(cell))
+                                .withPrefix("line " + header.line() + ": "));
             }
         }
     }
 
-    private static void takeForKey(String key, List<Heading> headings, Consumer<String> notes) {
+    private static void matchKeyColumn(
+            String key, List<Heading> headings, Consumer<String> warnings) {
         List<Heading> alike = headings.stream().filter(each -> each.resembles(key)).toList();
         if (alike.size() == 1 && !alike.getFirst().name().equals(key)) {
             Heading found = alike.getFirst();
             headings.set(headings.indexOf(found), new Heading(key, found.type(), found.style()));
-            notes.accept("the column " + Shown.text(found.name()) + " is taken for the key " + key);
+            warnings.accept(
+                    "the column "
+                            + DisplayText.text(found.name())
+                            + " is taken for the key "
+                            + key);
         }
     }
 
-    private static void noteAbove(CsvRow header, CsvSample sample, Consumer<String> notes) {
+    private static void warnOfRowsAbove(
+            CsvRow header, CsvSample sample, Consumer<String> warnings) {
         long above = sample.rows().stream().filter(row -> row.line() < header.line()).count();
         if (above > 0) {
-            notes.accept(
+            warnings.accept(
                     "the header is in line %d, and %s left out, beginning with \"%s\""
                             .formatted(
                                     header.line(),
                                     above == 1 ? "1 row above it is" : above + " rows above it are",
-                                    sample.rows().getFirst().shown()));
+                                    sample.rows().getFirst().excerpt()));
         }
     }
 
-    private static void noteTypesInNames(
-            CsvRow header, List<Heading> headings, Consumer<String> notes) {
+    private static void warnOfTypesInNames(
+            CsvRow header, List<Heading> headings, Consumer<String> warnings) {
         List<Heading> typed = Heading.as(Style.EXPORT, header);
         for (int i = 0; i < typed.size(); i++) {
             if (typed.get(i).type() != null && headings.get(i).type() == null) {
-                notes.accept(
+                warnings.accept(
                         "\"%s\" is taken for a name; types in the header count if the key's column has one, as in id:S"
-                                .formatted(Shown.text(headings.get(i).name())));
+                                .formatted(DisplayText.text(headings.get(i).name())));
                 return;
             }
         }
     }
 
     private CsvLayout checked(String file, CsvOptions options) throws UnreadableFileException {
-        String where = options.columns().isEmpty() ? "line " + shape.headerLine() : "--columns";
+        String where = options.columns().isEmpty() ? "line " + dialect.headerLine() : "--columns";
         Set<Heading> seen = new HashSet<>();
         for (Heading each : headings) {
             // The console gives an attribute one column for each of its types.
@@ -161,7 +171,7 @@ record CsvLayout(
                 throw new UnreadableFileException(
                         file,
                         "%s names two columns \"%s\"; rename one"
-                                .formatted(where, Shown.text(each.name())));
+                                .formatted(where, DisplayText.text(each.name())));
             }
         }
         List<String> names = headings.stream().map(Heading::name).toList();
@@ -169,9 +179,9 @@ record CsvLayout(
             if (!names.contains(key)) {
                 throw new UnreadableFileException(
                         file,
-                        new Remark(
+                        new Diagnostic(
                                 "no column is named \"%s\", as the table's key is; %s has %s"
-                                        .formatted(key, where, Shown.names(names)),
+                                        .formatted(key, where, DisplayText.names(names)),
                                 ". If its cells are separated otherwise, give --separator; if it is no header, give the names with --columns; else rename the column, or give another --key",
                                 ". Begin the file with a header that has this name, separated by commas, semicolons, tabs or |"));
             }
@@ -194,10 +204,11 @@ record CsvLayout(
             return false;
         }
         byte[] text = row.text();
-        int mark = BYTE_ORDER_MARK.length;
+        int bomLength = BYTE_ORDER_MARK.length;
         int from =
-                text.length > mark && Arrays.equals(text, 0, mark, BYTE_ORDER_MARK, 0, mark)
-                        ? mark
+                text.length > bomLength
+                                && Arrays.equals(text, 0, bomLength, BYTE_ORDER_MARK, 0, bomLength)
+                        ? bomLength
                         : 0;
         return Arrays.equals(text, from, text.length, header.text(), 0, header.text().length);
     }

@@ -3,9 +3,9 @@ package dev.stator.interchange.csv;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.OversizeRecord;
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
 import java.util.BitSet;
 import java.util.List;
 
@@ -18,10 +18,10 @@ import java.util.List;
  * @param quoted which cells are in quotes
  * @param text as it stands in the file, without the end of its last line
  */
-record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Flaw flaw) {
+record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Defect defect) {
     /** What is odd about a row. */
-    enum Flaw {
-        NONE(Remark.of("")),
+    enum Defect {
+        NONE(Diagnostic.of("")),
         QUOTE_AS_TEXT(lenient("a quote that encloses no cell and is taken for text", "such rows")),
         SPANS_ROWS(
                 ofQuotes(
@@ -31,29 +31,29 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Flaw fl
                 ofQuotes(
                         "a quote that is not closed, or text behind one that is",
                         "reads quotes as text")),
-        TOO_MANY_CELLS(Remark.of("the row has more than 16,384 cells")),
-        OVERSIZE(Remark.of(OversizeRecord.REASON));
+        TOO_MANY_CELLS(Diagnostic.of("the row has more than 16,384 cells")),
+        OVERSIZE(Diagnostic.of(OversizeRecord.REASON));
 
         @SuppressWarnings("ImmutableEnumChecker") // A record of strings.
-        private final Remark remark;
+        private final Diagnostic diagnostic;
 
-        Flaw(Remark remark) {
-            this.remark = remark;
+        Defect(Diagnostic diagnostic) {
+            this.diagnostic = diagnostic;
         }
 
-        Remark remark() {
-            return remark;
+        Diagnostic diagnostic() {
+            return diagnostic;
         }
 
         /** Returns the remark on rows that only the lenient rules take. */
-        static Remark lenient(String fact, String rows) {
-            return new Remark(
+        static Diagnostic lenient(String fact, String rows) {
+            return new Diagnostic(
                     fact, "; --strict refuses " + rows, "; correct the file if that is wrong");
         }
 
         /** Returns the remark on a quote that may be meant as text. */
-        static Remark ofQuotes(String fact, String effect) {
-            return new Remark(
+        static Diagnostic ofQuotes(String fact, String effect) {
+            return new Diagnostic(
                     fact,
                     "; --no-quotes " + effect,
                     "; to keep a quote as text, double it and put its cell in quotes");
@@ -76,7 +76,7 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Flaw fl
     }
 
     /** Whether no space or tab stands between a cell in quotes and its separators. */
-    boolean isTight() {
+    boolean isUnpadded() {
         long length = cells.size() - 1L;
         for (int i = 0; i < cells.size(); i++) {
             String cell = cells.get(i);
@@ -86,8 +86,8 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Flaw fl
     }
 
     /** Its beginning, for a message. */
-    String shown() {
-        return Shown.text(new String(text, UTF_8));
+    String excerpt() {
+        return DisplayText.text(new String(text, UTF_8));
     }
 
     boolean isBlank() {

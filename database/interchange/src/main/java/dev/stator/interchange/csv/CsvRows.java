@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CsvOptions.Rules;
-import dev.stator.interchange.csv.CsvRow.Flaw;
-import dev.stator.interchange.text.Window;
+import dev.stator.interchange.csv.CsvRow.Defect;
+import dev.stator.interchange.text.LookaheadBuffer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,17 +30,17 @@ final class CsvRows implements Closeable {
     static final char NO_SEPARATOR = '\uFFFF';
 
     /** A quote that is not closed makes the reader look ahead in vain, by this much in all. */
-    private static final long WASTED_BYTES_MAX = 16L * Window.RECORD_BYTES_MAX;
+    private static final long WASTED_BYTES_MAX = 16L * LookaheadBuffer.RECORD_BYTES_MAX;
 
     /** A longer file may waste as many times its own length on top. */
     private static final int WASTE_PER_BYTE = 16;
 
     private static final int NOT_CLOSED = -1;
 
-    private final Window window;
-    private final Shape shape;
+    private final LookaheadBuffer window;
+    private final Dialect dialect;
     private final char separator;
-    private long bytesToWaste = WASTED_BYTES_MAX;
+    private long lookaheadBudget = WASTED_BYTES_MAX;
     private int reached;
     private InputStream oversize = InputStream.nullInputStream();
 
@@ -50,24 +50,24 @@ final class CsvRows implements Closeable {
      * @param width the cells of a row below the header line; 0 if that is not known yet
      * @param isExported whether a program that quotes correctly has written the header
      */
-    record Shape(char separator, Rules rules, long headerLine, int width, boolean isExported) {}
+    record Dialect(char separator, Rules rules, long headerLine, int width, boolean isExported) {}
 
-    CsvRows(InputStream in, String file, Shape shape) {
-        window = new Window(in, file);
-        this.shape = shape;
-        separator = shape.separator;
+    CsvRows(InputStream in, String file, Dialect dialect) {
+        window = new LookaheadBuffer(in, file);
+        this.dialect = dialect;
+        separator = dialect.separator;
     }
 
     @Nullable CsvRow next() throws IOException {
         while (true) {
-            window.skipPassing();
+            window.skipOversize();
             while (isLineEnd(window.at(0))) {
                 window.advance(1);
             }
             int lineLength = window.measure(c -> !isLineEnd(c));
-            if (lineLength == Window.BEYOND) {
-                oversize = window.pass(c -> !isLineEnd(c));
-                return flawed(Flaw.OVERSIZE, 0);
+            if (lineLength == LookaheadBuffer.TOO_FAR) {
+                oversize = window.streamOversize(c -> !isLineEnd(c));
+                return brokenRow(Defect.OVERSIZE, 0);
             }
             if (lineLength == 0) {
                 return null;
@@ -75,11 +75,11 @@ final class CsvRows implements Closeable {
             reached = 0;
             CsvRow row = row(lineLength);
             int length = row.text().length;
-            bytesToWaste += (long) WASTE_PER_BYTE * length - Math.max(0, reached - length);
-            if (bytesToWaste < 0) {
+            lookaheadBudget += (long) WASTE_PER_BYTE * length - Math.max(0, reached - length);
+            if (lookaheadBudget < 0) {
                 throw new UnreadableFileException(
-                        window.place().file(),
-                        CsvRow.Flaw.ofQuotes(
+                        window.position().file(),
+                        CsvRow.Defect.ofQuotes(
                                 "line "
                                         + row.line()
                                         + " has a quote that is not closed, as many before it",
@@ -92,22 +92,22 @@ final class CsvRows implements Closeable {
         }
     }
 
-    /** The text of the last row if that was {@link Flaw#OVERSIZE}. */
+    /** The text of the last row if that was {@link Defect#OVERSIZE}. */
     InputStream oversize() {
         return oversize;
     }
 
     private CsvRow row(int lineLength) throws IOException {
         CsvRow row = split(lineLength, false);
-        if (shape.rules != Rules.LENIENT) {
+        if (dialect.rules != Rules.LENIENT) {
             return row;
         }
-        int width = row.line() > shape.headerLine ? shape.width : 0;
-        if (row.flaw() == Flaw.BROKEN_QUOTE) {
+        int width = row.line() > dialect.headerLine ? dialect.width : 0;
+        if (row.defect() == Defect.BROKEN_QUOTE) {
             CsvRow literal = split(lineLength, true);
             return width == 0 || literal.cells().size() == width ? literal : row;
         }
-        if (row.text().length == lineLength || width < 2 || shape.isExported) {
+        if (row.text().length == lineLength || width < 2 || dialect.isExported) {
             return row;
         }
         return spanning(row, lineLength, width);
@@ -135,7 +135,7 @@ final class CsvRows implements Closeable {
             return split(lineLength, true);
         }
         return 2 * full > lines
-                ? new CsvRow(row.line(), row.cells(), row.quoted(), text, Flaw.SPANS_ROWS)
+                ? new CsvRow(row.line(), row.cells(), row.quoted(), text, Defect.SPANS_ROWS)
                 : row;
     }
 
@@ -144,34 +144,35 @@ final class CsvRows implements Closeable {
      *     text
      */
     private CsvRow split(int lineLength, boolean isOneLine) throws IOException {
-        List<String> cells = new ArrayList<>(shape.width);
+        List<String> cells = new ArrayList<>(dialect.width);
         BitSet quoted = new BitSet();
-        Flaw flaw = Flaw.NONE;
+        Defect defect = Defect.NONE;
         int at = 0;
         while (cells.size() < CELLS_MAX) {
             int first = skipSpaces(at);
-            boolean hasQuote = shape.rules != Rules.NO_QUOTES && window.at(first) == '"';
+            boolean hasQuote = dialect.rules != Rules.NO_QUOTES && window.at(first) == '"';
             int close = hasQuote ? closingQuote(first, isOneLine) : NOT_CLOSED;
             int end = close == NOT_CLOSED ? cellEnd(at) : skipSpaces(close + 1);
             if (close != NOT_CLOSED) {
                 quoted.set(cells.size());
                 cells.add(text(first + 1, close).replace("\"\"", "\""));
             } else if (hasQuote && !(isOneLine && mayBeText(text(first, end)))) {
-                return flawed(Flaw.BROKEN_QUOTE, lineLength);
+                return brokenRow(Defect.BROKEN_QUOTE, lineLength);
             } else {
-                flaw = hasQuote ? Flaw.QUOTE_AS_TEXT : flaw;
+                defect = hasQuote ? Defect.QUOTE_AS_TEXT : defect;
                 cells.add(text(at, end));
             }
-            if (window.at(end) == Window.BEYOND) {
-                return flawed(Flaw.BROKEN_QUOTE, lineLength);
+            if (window.at(end) == LookaheadBuffer.TOO_FAR) {
+                return brokenRow(Defect.BROKEN_QUOTE, lineLength);
             }
             if (window.at(end) != separator) {
-                return new CsvRow(window.place().line(), cells, quoted, window.copy(0, end), flaw);
+                return new CsvRow(
+                        window.position().line(), cells, quoted, window.copy(0, end), defect);
             }
             at = end + 1;
             reached = Math.max(reached, at);
         }
-        return flawed(Flaw.TOO_MANY_CELLS, lineLength);
+        return brokenRow(Defect.TOO_MANY_CELLS, lineLength);
     }
 
     /** Outside TSV, only a quoted word at the start of a cell is no attempt to quote the cell. */
@@ -220,9 +221,9 @@ final class CsvRows implements Closeable {
         return from == to ? "" : new String(window.copy(from, to), ISO_8859_1);
     }
 
-    private CsvRow flawed(Flaw flaw, int length) {
+    private CsvRow brokenRow(Defect defect, int length) {
         return new CsvRow(
-                window.place().line(), List.of(), new BitSet(), window.copy(0, length), flaw);
+                window.position().line(), List.of(), new BitSet(), window.copy(0, length), defect);
     }
 
     @Override

@@ -61,8 +61,8 @@ record CsvSample(char separator, List<CsvRow> rows, boolean isHinted) {
             throws IOException {
         List<CsvRow> rows = new ArrayList<>();
         boolean isHinted = isHinted(head);
-        CsvRows.Shape shape = new CsvRows.Shape(separator, options.rules(), 0, 0, false);
-        try (CsvRows all = new CsvRows(new ByteArrayInputStream(head), "", shape)) {
+        CsvRows.Dialect dialect = new CsvRows.Dialect(separator, options.rules(), 0, 0, false);
+        try (CsvRows all = new CsvRows(new ByteArrayInputStream(head), "", dialect)) {
             while (rows.size() < count) {
                 CsvRow row = all.next();
                 if (row == null) {
@@ -94,7 +94,7 @@ record CsvSample(char separator, List<CsvRow> rows, boolean isHinted) {
         return options.columns().isEmpty()
                 && !keys.isEmpty()
                 && header(keys)
-                        .filter(CsvRow::isTight)
+                        .filter(CsvRow::isUnpadded)
                         .filter(row -> row.cells().stream().allMatch(CsvSample::endsWithType))
                         .isPresent();
     }

@@ -1,6 +1,6 @@
 package dev.stator.interchange.csv;
 
-import dev.stator.interchange.Remark;
+import dev.stator.interchange.Diagnostic;
 import java.util.regex.Pattern;
 
 /**
@@ -32,7 +32,7 @@ final class DecimalMark {
     private final boolean givenComma;
     private boolean comma;
     private boolean point;
-    private boolean isOpen;
+    private boolean isAmbiguous;
 
     /**
      * @param givenComma whether a number that can be read in both ways has a comma
@@ -72,7 +72,7 @@ final class DecimalMark {
         }
         String cell = ungrouped(written);
         if (EITHER.matcher(cell).matches()) {
-            isOpen = true;
+            isAmbiguous = true;
         } else {
             boolean points = POINTS_BETWEEN_THOUSANDS.matcher(cell).matches();
             boolean commas = COMMAS_BETWEEN_THOUSANDS.matcher(cell).matches();
@@ -82,8 +82,8 @@ final class DecimalMark {
     }
 
     /** Whether nothing tells if 1.234 is more than a thousand. */
-    boolean isOpen() {
-        return isOpen && !comma && !point && !givenComma;
+    boolean isAmbiguous() {
+        return isAmbiguous && !comma && !point && !givenComma;
     }
 
     private boolean isComma() {
@@ -91,7 +91,7 @@ final class DecimalMark {
     }
 
     /** A number with a decimal point and nothing between thousands, as far as that is certain. */
-    String plain(String written) throws CellType.BadCellException {
+    String normalize(String written) throws CellType.BadCellException {
         if (written.length() > GROUPED_CHARS_MAX) {
             return written;
         }
@@ -112,7 +112,7 @@ final class DecimalMark {
             return cell.replace(',', '.');
         }
         throw new CellType.BadCellException(
-                new Remark(
+                new Diagnostic(
                         "the comma may separate thousands or decimals: " + cell,
                         "; --decimal-comma if it is the decimal one",
                         "; write numbers like 1234.56"));

@@ -10,21 +10,21 @@ final class Formulas {
 
     private Formulas() {}
 
-    static String guard(String cell) {
+    static String escape(String cell) {
         return cell.isEmpty() || STARTS.indexOf(cell.charAt(0)) < 0 ? cell : "'" + cell;
     }
 
     /** Also keeps the beginning of a name from being taken for padding or a byte-order mark. */
-    static String guardName(String name) {
+    static String escapeName(String name) {
         return name.startsWith("\uFEFF") || (!name.isEmpty() && name.charAt(0) <= ' ')
                 ? "'" + name
-                : guard(name);
+                : escape(name);
     }
 
     /** A null, in a column of whatever type. No text looks so: its apostrophe would be doubled. */
     static final String NULL = "'null";
 
-    static String unguard(String cell) {
+    static String unescape(String cell) {
         return cell.startsWith("'") ? cell.substring(1) : cell;
     }
 }

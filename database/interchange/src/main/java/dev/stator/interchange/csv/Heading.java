@@ -75,7 +75,7 @@ record Heading(String name, @Nullable CellType type, Style style) {
         return CellType.of(colon <= 0 ? "" : cell.substring(colon + 1).strip())
                 .map(type ->
                         new Heading(
-                                Formulas.unguard(cell.substring(0, colon)), type, Style.EXPORT));
+                                Formulas.unescape(cell.substring(0, colon)), type, Style.EXPORT));
     }
 
     private static Optional<Heading> ofConsole(String cell) {

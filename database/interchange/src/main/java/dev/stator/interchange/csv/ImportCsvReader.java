@@ -3,10 +3,10 @@ package dev.stator.interchange.csv;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.BrokenRecord;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.DisplayText;
+import dev.stator.interchange.FilePosition;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Place;
 import dev.stator.interchange.RecordReader;
-import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
@@ -48,7 +48,7 @@ public final class ImportCsvReader implements RecordReader {
                 new CsvRows(
                         in,
                         file,
-                        new CsvRows.Shape(
+                        new CsvRows.Dialect(
                                 layout.delimiter(), CsvOptions.Rules.STRICT, 0, 0, false));
         this.columns = layout.headers().stream().map(this::plain).toList();
     }
@@ -68,10 +68,10 @@ public final class ImportCsvReader implements RecordReader {
         if (row == null) {
             return null;
         }
-        Place place = new Place(file, row.line(), 1);
+        FilePosition position = new FilePosition(file, row.line(), 1);
         return row.isBroken()
-                ? new BrokenRecord(place, row.flaw().remark(), row.text())
-                : new Row(place, row, columns, layout);
+                ? new BrokenRecord(position, row.defect().diagnostic(), row.text())
+                : new Row(position, row, columns, layout);
     }
 
     private List<Column> columnsOf(CsvRow header) throws UnreadableFileException {
@@ -95,7 +95,7 @@ public final class ImportCsvReader implements RecordReader {
         rows.close();
     }
 
-    private record Row(Place place, CsvRow row, List<Column> columns, Layout layout)
+    private record Row(FilePosition position, CsvRow row, List<Column> columns, Layout layout)
             implements ItemRecord {
         @Override
         public byte[] text() {
@@ -109,17 +109,17 @@ public final class ImportCsvReader implements RecordReader {
             }
             if (row.cells().size() != columns.size()) {
                 throw new BadRecordException(
-                        place,
+                        position,
                         "the row has %d cells, the header has %d"
                                 .formatted(row.cells().size(), columns.size()));
             }
             if (!TextFile.isUtf8(row.text())) {
-                throw new BadRecordException(place, "the row is not UTF-8");
+                throw new BadRecordException(position, "the row is not UTF-8");
             }
             AttributesBuilder item = new AttributesBuilder(columns.size());
             for (int i = 0; i < columns.size(); i++) {
                 String cell = row.cells().get(i);
-                if (!cell.isEmpty() || !columns.get(i).lacks(row.quoted().get(i))) {
+                if (!cell.isEmpty() || !columns.get(i).omitsEmptyCell(row.quoted().get(i))) {
                     put(columns.get(i), CsvRow.text(cell), item);
                 }
             }
@@ -134,12 +134,12 @@ public final class ImportCsvReader implements RecordReader {
                 }
             }
             throw new BadRecordException(
-                    place,
+                    position,
                     "the header has no column '%s'. With the Delimiter '%s', it has %s"
                             .formatted(
-                                    Shown.text(key),
+                                    DisplayText.text(key),
                                     layout.delimiter(),
-                                    Shown.names(
+                                    DisplayText.names(
                                             columns.stream()
                                                     .map(it -> "'" + it.name() + "'")
                                                     .toList())));
@@ -149,7 +149,7 @@ public final class ImportCsvReader implements RecordReader {
                 throws BadRecordException {
             String name = column.name();
             if (name.isEmpty()) {
-                throw new BadRecordException(place, "the header has no name for a cell");
+                throw new BadRecordException(position, "the header has no name for a cell");
             }
             try {
                 AttributeValue value =
@@ -158,10 +158,11 @@ public final class ImportCsvReader implements RecordReader {
                                 : column.read(cell);
                 if (!item.put(name, value)) {
                     throw new BadRecordException(
-                            place, Shown.text(name) + ": has a value in two columns");
+                            position, DisplayText.text(name) + ": has a value in two columns");
                 }
             } catch (CellType.BadCellException e) {
-                throw new BadRecordException(place, e.reason().after(Shown.text(name) + ": "));
+                throw new BadRecordException(
+                        position, e.reason().withPrefix(DisplayText.text(name) + ": "));
             }
         }
     }

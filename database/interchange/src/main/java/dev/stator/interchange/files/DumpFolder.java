@@ -29,7 +29,7 @@ final class DumpFolder {
             return List.of(own.get());
         }
         List<DescribedTable> tables = new ArrayList<>();
-        for (Path inside : Listing.entries(folder)) {
+        for (Path inside : Folders.entries(folder)) {
             table(inside).ifPresent(tables::add);
         }
         return tables;
@@ -38,14 +38,14 @@ final class DumpFolder {
     private static Optional<DescribedTable> table(Path folder) throws IOException {
         Path schema = folder.resolve(SCHEMA);
         if (!Files.isRegularFile(schema)
-                || !(Documents.member(Listing.document(schema), "Table")
+                || !(Documents.member(Folders.document(schema), "Table")
                         instanceof AttributeValue.M table)
                 || Documents.member(table, "KeySchema") == null) {
             return Optional.empty();
         }
         Path data = folder.resolve(ExportFolder.DATA);
         List<Path> files =
-                new ArrayList<>(Listing.dataFiles(Files.isDirectory(data) ? data : folder));
+                new ArrayList<>(Folders.dataFiles(Files.isDirectory(data) ? data : folder));
         files.remove(schema);
         return Optional.of(
                 new DescribedTable(Documents.text(table, "TableName"), table, schema, files));

@@ -2,15 +2,15 @@ package dev.stator.interchange.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.RecordReader;
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.json.Documents;
 import dev.stator.interchange.json.JsonLinesReader;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
 import java.io.IOException;
@@ -50,8 +50,8 @@ final class ExportFolder {
 
     private static final int DEPTH_MAX = 6;
     private static final int CHECKSUM_BYTES_MAX = 1 << 10;
-    private static final Remark WAY_OUT =
-            new Remark(
+    private static final Diagnostic REMEDY =
+            new Diagnostic(
                     "; copy the export again, or ",
                     "name its data files to import them unchecked",
                     "put its data files alone into the table's folder to load them unchecked");
@@ -64,23 +64,23 @@ final class ExportFolder {
 
     /** Finds the one export in or below a folder. */
     static Optional<ExportFolder> below(Path root) throws IOException {
-        List<Path> folders = holding(FILES_MANIFEST, root);
-        folders = folders.isEmpty() ? holding(SUMMARY_MANIFEST, root) : folders;
+        List<Path> folders = foldersWith(FILES_MANIFEST, root);
+        folders = folders.isEmpty() ? foldersWith(SUMMARY_MANIFEST, root) : folders;
         if (folders.size() > 1) {
             throw new UnreadableFileException(
                     root.toString(),
                     "holds several exports; name one of "
-                            + Shown.names(folders.stream().map(Listing::name).toList()));
+                            + DisplayText.names(folders.stream().map(Folders::name).toList()));
         }
-        if (folders.isEmpty() && !holding(STARTED, root).isEmpty()) {
+        if (folders.isEmpty() && !foldersWith(STARTED, root).isEmpty()) {
             throw new UnreadableFileException(
                     root.toString(),
-                    WAY_OUT.after("an export without manifests, which is unfinished"));
+                    REMEDY.withPrefix("an export without manifests, which is unfinished"));
         }
         return folders.stream().findFirst().map(ExportFolder::new);
     }
 
-    private static List<Path> holding(String name, Path root) throws IOException {
+    private static List<Path> foldersWith(String name, Path root) throws IOException {
         // The dot leads into a root that is a symbolic link.
         try (Stream<Path> found =
                 Files.find(
@@ -90,21 +90,22 @@ final class ExportFolder {
     }
 
     /** Returns the data files in the order of the manifest, after reading each to check it. */
-    List<Path> checkedFiles(Consumer<String> notes) throws IOException {
+    List<Path> checkedFiles(Consumer<String> warnings) throws IOException {
         Path manifest = folder.resolve(FILES_MANIFEST);
         Path summary = folder.resolve(SUMMARY_MANIFEST);
         checkManifest(manifest);
         checkManifest(summary);
         List<Path> files = new ArrayList<>();
         long items = 0;
-        int unpacked = 0;
-        for (AttributeValue entry : Files.exists(manifest) ? entries(manifest) : unlisted(notes)) {
+        int decompressed = 0;
+        for (AttributeValue entry :
+                Files.exists(manifest) ? entries(manifest) : unlisted(warnings)) {
             String key = Documents.text(entry, "dataFileS3Key");
             Path file = find(key, manifest);
             String md5 = Documents.text(entry, "md5Checksum");
-            if (!md5.isEmpty() && key.endsWith(".gz") && !isPacked(file)) {
-                unpacked++;
-            } else if (!md5.isEmpty() && !isSum(md5, file)) {
+            if (!md5.isEmpty() && key.endsWith(".gz") && !isCompressed(file)) {
+                decompressed++;
+            } else if (!md5.isEmpty() && !matchesMd5(md5, file)) {
                 throw damaged(file, "its MD5 checksum is not the one in " + manifest);
             }
             long count = count(file);
@@ -113,14 +114,14 @@ final class ExportFolder {
             files.add(file);
         }
         if (Files.exists(summary)) {
-            checkCount(Listing.document(summary), items, folder, summary);
+            checkCount(Folders.document(summary), items, folder, summary);
         } else if (files.isEmpty()) {
             throw damaged(manifest, "lists no data files");
         }
-        if (unpacked > 0) {
-            notes.accept(
+        if (decompressed > 0) {
+            warnings.accept(
                     "%s: %d of %d data files are decompressed; their counts are checked, their checksums cannot be"
-                            .formatted(folder, unpacked, files.size()));
+                            .formatted(folder, decompressed, files.size()));
         }
         return files;
     }
@@ -128,15 +129,18 @@ final class ExportFolder {
     private static List<AttributeValue> entries(Path manifest) throws IOException {
         List<AttributeValue> entries = new ArrayList<>();
         InputStream in = TextFile.open(manifest, null, bytes -> {});
-        try (RecordReader lines = new JsonLinesReader(in, manifest.toString(), PlainTypes.NONE)) {
+        try (RecordReader lines =
+                new JsonLinesReader(in, manifest.toString(), TypeOverrides.NONE)) {
             for (ItemRecord line = lines.next(); line != null; line = lines.next()) {
                 try {
                     entries.add(Documents.read(line.text()));
                 } catch (Documents.MalformedException e) {
-                    throw damaged(manifest, "line " + line.place().line() + ": " + e.getMessage());
+                    throw damaged(
+                            manifest, "line " + line.position().line() + ": " + e.getMessage());
                 }
                 if (Documents.text(entries.getLast(), "dataFileS3Key").isEmpty()) {
-                    throw damaged(manifest, "line " + line.place().line() + " names no data file");
+                    throw damaged(
+                            manifest, "line " + line.position().line() + " names no data file");
                 }
             }
         }
@@ -144,14 +148,14 @@ final class ExportFolder {
     }
 
     /** Returns an entry for each data file of an export that has its summary only. */
-    private List<AttributeValue> unlisted(Consumer<String> notes) throws IOException {
-        notes.accept(folder + ": without " + FILES_MANIFEST + ", checksums cannot be checked");
+    private List<AttributeValue> unlisted(Consumer<String> warnings) throws IOException {
+        warnings.accept(folder + ": without " + FILES_MANIFEST + ", checksums cannot be checked");
         Path data = folder.resolve(DATA);
         List<AttributeValue> entries = new ArrayList<>();
-        for (Path file : Listing.dataFiles(Files.isDirectory(data) ? data : folder)) {
+        for (Path file : Folders.dataFiles(Files.isDirectory(data) ? data : folder)) {
             entries.add(
                     AttributeValue.M.of(
-                            Map.of("dataFileS3Key", new AttributeValue.S(Listing.name(file)))));
+                            Map.of("dataFileS3Key", new AttributeValue.S(Folders.name(file)))));
         }
         return entries;
     }
@@ -159,10 +163,10 @@ final class ExportFolder {
     private Path find(String key, Path manifest) throws UnreadableFileException {
         // An incremental export keeps its data beside the folders of all exports.
         Path shared = folder.resolve("..").resolve(DATA).normalize();
-        for (Path place : List.of(folder.resolve(DATA), shared, folder)) {
+        for (Path directory : List.of(folder.resolve(DATA), shared, folder)) {
             for (String name : List.of(key, key.replaceFirst("\\.gz$", ""))) {
-                if (Files.isRegularFile(fileOf(name, place))) {
-                    return fileOf(name, place);
+                if (Files.isRegularFile(fileOf(name, directory))) {
+                    return fileOf(name, directory);
                 }
             }
         }
@@ -174,7 +178,7 @@ final class ExportFolder {
         return folder.resolve(key.substring(key.lastIndexOf('/') + 1).replace('\0', '?'));
     }
 
-    private static boolean isPacked(Path file) throws IOException {
+    private static boolean isCompressed(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return in.read() == 0x1F && in.read() == 0x8B;
         }
@@ -203,11 +207,11 @@ final class ExportFolder {
 
     private static void checkManifest(Path manifest) throws IOException {
         for (String ending : CHECKSUM_ENDINGS) {
-            Path file = manifest.resolveSibling(Listing.name(manifest).replace(".json", ending));
+            Path file = manifest.resolveSibling(Folders.name(manifest).replace(".json", ending));
             if (Files.exists(file) && Files.exists(manifest)) {
                 try (InputStream in = Files.newInputStream(file)) {
                     String sum = new String(in.readNBytes(CHECKSUM_BYTES_MAX), ISO_8859_1).strip();
-                    if (!isSum(sum, manifest)) {
+                    if (!matchesMd5(sum, manifest)) {
                         throw damaged(manifest, "its MD5 checksum is not the one in " + file);
                     }
                 }
@@ -218,7 +222,7 @@ final class ExportFolder {
     /**
      * Whether a text is the MD5 of a file, in Base64 as the service writes it or in hexadecimal.
      */
-    private static boolean isSum(String text, Path file) throws IOException {
+    private static boolean matchesMd5(String text, Path file) throws IOException {
         MessageDigest digest = md5();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
             in.transferTo(OutputStream.nullOutputStream());
@@ -238,6 +242,6 @@ final class ExportFolder {
     }
 
     private static UnreadableFileException damaged(Path path, String problem) {
-        return new UnreadableFileException(path.toString(), WAY_OUT.after(problem));
+        return new UnreadableFileException(path.toString(), REMEDY.withPrefix(problem));
     }
 }

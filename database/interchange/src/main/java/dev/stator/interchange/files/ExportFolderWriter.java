@@ -74,8 +74,8 @@ public final class ExportFolderWriter {
             out.close();
         }
 
-        private ExportLayout.Entry entry() {
-            return new ExportLayout.Entry(key, items, Bytes.wrap(digest.digest()));
+        private ExportLayout.FileEntry entry() {
+            return new ExportLayout.FileEntry(key, items, Bytes.wrap(digest.digest()));
         }
     }
 

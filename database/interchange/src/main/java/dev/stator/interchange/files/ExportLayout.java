@@ -38,7 +38,7 @@ public record ExportLayout(String folder, String name) {
      *
      * @param md5 of the compressed file
      */
-    public record Entry(String key, long items, Bytes md5) {}
+    public record FileEntry(String key, long items, Bytes md5) {}
 
     /** The bucket of an export, and how it was asked to encrypt. Each part may be absent. */
     public record Destination(
@@ -98,18 +98,19 @@ public record ExportLayout(String folder, String name) {
     /**
      * Writes the manifests, after all data files. The summary comes last, and completes the export.
      */
-    public void writeManifests(Summary summary, List<Entry> files, Sink sink) throws IOException {
+    public void writeManifests(Summary summary, List<FileEntry> files, Sink sink)
+            throws IOException {
         ByteArrayOutputStream lines = new ByteArrayOutputStream();
-        for (Entry file : files) {
+        for (FileEntry file : files) {
             lines.writeBytes(object(json -> describe(file, json)));
             lines.write('\n');
         }
         write(ExportFolder.FILES_MANIFEST, lines.toByteArray(), sink);
-        long items = files.stream().mapToLong(Entry::items).sum();
+        long items = files.stream().mapToLong(FileEntry::items).sum();
         write(ExportFolder.SUMMARY_MANIFEST, object(json -> describe(summary, items, json)), sink);
     }
 
-    private static void describe(Entry file, JsonGenerator json) {
+    private static void describe(FileEntry file, JsonGenerator json) {
         json.writeNumberProperty("itemCount", file.items());
         json.writeStringProperty(
                 "md5Checksum", Base64.getEncoder().encodeToString(file.md5().unsafeArray()));

@@ -18,9 +18,9 @@ public enum Format {
     /**
      * Recognises the format of a text.
      *
-     * @param isTable whether the first line reads as the header of a table with the wanted key
+     * @param hasCsvHeader whether the first line reads as the header of a table with the wanted key
      */
-    static Format of(byte[] head, boolean isTable) {
+    static Format of(byte[] head, boolean hasCsvHeader) {
         int first = skipBlanks(head, 0);
         if (first == head.length) {
             return JSON;
@@ -34,10 +34,10 @@ public enum Format {
         if (head[first] == '[' && (second == '{' || second == ']')) {
             return JSON;
         }
-        if (head[first] == '{' && (second == '"' || !isTable)) {
+        if (head[first] == '{' && (second == '"' || !hasCsvHeader)) {
             return isLine(head, first) ? JSONL : JSON;
         }
-        return head[first] == '[' && !isTable && (second == '[' || second == '"') ? JSON : CSV;
+        return head[first] == '[' && !hasCsvHeader && (second == '[' || second == '"') ? JSON : CSV;
     }
 
     private static int skipBlanks(byte[] head, int from) {

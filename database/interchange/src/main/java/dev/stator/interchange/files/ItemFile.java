@@ -2,9 +2,9 @@ package dev.stator.interchange.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.WarningSink;
 import dev.stator.interchange.csv.CsvHeader;
 import dev.stator.interchange.csv.CsvItemReader;
 import dev.stator.interchange.csv.CsvOptions;
@@ -12,9 +12,9 @@ import dev.stator.interchange.ion.IonTextReader;
 import dev.stator.interchange.json.JsonDocumentReader;
 import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.JsonTarget;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
+import dev.stator.interchange.text.LookaheadBuffer;
 import dev.stator.interchange.text.TextFile;
-import dev.stator.interchange.text.Window;
 import dev.stator.model.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * @param content of a file that is in memory, which the path then only names; else null
  */
 public record ItemFile(Path path, Options options, @Nullable Bytes content) {
-    private static final Pattern PACKED_NAME =
+    private static final Pattern COMPRESSED_NAME =
             Pattern.compile(".*\\.(gz|zst)", Pattern.CASE_INSENSITIVE);
-    private static final Pattern TABLE_NAME =
+    private static final Pattern CSV_NAME =
             Pattern.compile(".*\\.[ct]sv(\\.gz)?", Pattern.CASE_INSENSITIVE);
 
     /**
@@ -50,11 +50,11 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     public record Options(
             @Nullable Format format,
             @Nullable Charset encoding,
-            CsvOptions table,
-            PlainTypes json,
+            CsvOptions csv,
+            TypeOverrides json,
             String target) {
-        public Options(@Nullable Format format, @Nullable Charset encoding, CsvOptions table) {
-            this(format, encoding, table, PlainTypes.NONE, "");
+        public Options(@Nullable Format format, @Nullable Charset encoding, CsvOptions csv) {
+            this(format, encoding, csv, TypeOverrides.NONE, "");
         }
     }
 
@@ -94,12 +94,12 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     /**
      * Opens it.
      *
-     * @param notes hears what was guessed or left out, now and while records are read
+     * @param warnings hears what was guessed or left out, now and while records are read
      * @param bytesRead told how many bytes of the file have been read, again and again
      */
-    public RecordReader open(Notes notes, LongConsumer bytesRead) throws IOException {
+    public RecordReader open(WarningSink warnings, LongConsumer bytesRead) throws IOException {
         InputStream in = text(bytesRead);
-        Notes named = notes.about(path.toString());
+        WarningSink named = warnings.forFile(path.toString());
         try {
             byte[] head = head(in);
             String name = path.toString();
@@ -113,7 +113,7 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
                 case ION -> new IonTextReader(in, name);
                 case CSV ->
                         new CsvItemReader(
-                                new Reopened(in, bytesRead), name, head, options.table, named);
+                                new Reopened(in, bytesRead), name, head, options.csv, named);
             };
         } catch (IOException | RuntimeException e) {
             in.close();
@@ -145,35 +145,35 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
                 return head;
             }
         }
-        return TextFile.head(in, Window.RECORD_BYTES_MAX + 1);
+        return TextFile.head(in, LookaheadBuffer.RECORD_BYTES_MAX + 1);
     }
 
     /** No bytes are what JSON Lines and the service's data files have for an empty table. */
-    private void checkEmpty(Consumer<String> notes) throws IOException {
-        if (PACKED_NAME.matcher(path.toString()).matches()
+    private void checkEmpty(Consumer<String> warnings) throws IOException {
+        if (COMPRESSED_NAME.matcher(path.toString()).matches()
                 && Files.isRegularFile(path)
                 && Files.size(path) == 0) {
             throw new UnreadableFileException(
                     path.toString(), "has no bytes, so its compression is cut off");
         }
-        boolean isTable =
+        boolean isCsv =
                 options.format == null
-                        ? TABLE_NAME.matcher(path.toString()).matches()
+                        ? CSV_NAME.matcher(path.toString()).matches()
                         : options.format == Format.CSV;
-        if (isTable && options.table.columns().isEmpty()) {
+        if (isCsv && options.csv.columns().isEmpty()) {
             throw new UnreadableFileException(path.toString(), "is empty, without even a header");
         }
-        notes.accept("is empty");
+        warnings.accept("is empty");
     }
 
     private JsonTarget target() {
-        return new JsonTarget(options.target, options.table.keys(), options.json);
+        return new JsonTarget(options.target, options.csv.keys(), options.json);
     }
 
     private Format format(byte[] head) throws IOException {
         Format format = options.format;
         if (format == null) {
-            CsvHeader header = CsvHeader.of(head, options.table);
+            CsvHeader header = CsvHeader.of(head, options.csv);
             if (header == CsvHeader.NONE) {
                 refuseWrapping(
                         path.toString(),

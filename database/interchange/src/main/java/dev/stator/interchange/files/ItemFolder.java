@@ -1,9 +1,9 @@
 package dev.stator.interchange.files;
 
-import dev.stator.interchange.Notes;
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.WarningSink;
 import dev.stator.interchange.json.Documents;
 import dev.stator.model.AttributeValue;
 import java.io.IOException;
@@ -26,13 +26,14 @@ public final class ItemFolder {
      * against its manifests by then.
      *
      * @param table chooses among the tables of a dynamodump
-     * @param notes hears what is left out or could not be checked
+     * @param warnings hears what is left out or could not be checked
      */
-    public static List<Path> dataFiles(Path folder, String table, Notes notes) throws IOException {
+    public static List<Path> dataFiles(Path folder, String table, WarningSink warnings)
+            throws IOException {
         Optional<ExportFolder> export = ExportFolder.below(folder);
         List<Path> files;
         if (export.isPresent()) {
-            files = export.get().checkedFiles(notes);
+            files = export.get().checkedFiles(warnings);
         } else {
             List<DescribedTable> dumped = DumpFolder.tables(folder);
             if (dumped.isEmpty()) {
@@ -42,11 +43,11 @@ public final class ItemFolder {
                 Set<Path> used = new HashSet<>(chosen.files());
                 used.add(chosen.source());
                 used.add(chosen.source().resolveSibling(ExportFolder.DATA));
-                noteUnused(folder, used, notes);
+                warnOfUnused(folder, used, warnings);
                 return chosen.files();
             }
         }
-        noteUnused(folder, new HashSet<>(files), notes);
+        warnOfUnused(folder, new HashSet<>(files), warnings);
         return files;
     }
 
@@ -60,22 +61,22 @@ public final class ItemFolder {
         throw new UnreadableFileException(
                 folder.toString(),
                 "a dump of several tables: "
-                        + Shown.names(tables.stream().map(DescribedTable::name).toList())
+                        + DisplayText.names(tables.stream().map(DescribedTable::name).toList())
                         + "; name the folder of one");
     }
 
     private static List<Path> plain(Path folder) throws IOException {
-        List<Path> files = Listing.dataFiles(folder);
+        List<Path> files = Folders.dataFiles(folder);
         Path data = folder.resolve(ExportFolder.DATA);
         if (files.isEmpty() && Files.isDirectory(data)) {
-            files = Listing.dataFiles(data);
+            files = Folders.dataFiles(data);
         }
         if (files.isEmpty()) {
-            List<String> names = Listing.entries(folder).stream().map(Listing::name).toList();
+            List<String> names = Folders.entries(folder).stream().map(Folders::name).toList();
             throw new UnreadableFileException(
                     folder.toString(),
                     "a folder without data files"
-                            + (names.isEmpty() ? "" : "; it has " + Shown.names(names)));
+                            + (names.isEmpty() ? "" : "; it has " + DisplayText.names(names)));
         }
         checkPipelineManifest(folder);
         return files;
@@ -87,7 +88,7 @@ public final class ItemFolder {
         if (!Files.isRegularFile(manifest)) {
             return;
         }
-        for (AttributeValue entry : Documents.elements(Listing.document(manifest), "entries")) {
+        for (AttributeValue entry : Documents.elements(Folders.document(manifest), "entries")) {
             String url = Documents.text(entry, "url");
             Path file = ExportFolder.fileOf(url, folder);
             if (!Files.exists(file)) {
@@ -97,7 +98,8 @@ public final class ItemFolder {
         }
     }
 
-    private static void noteUnused(Path folder, Set<Path> files, Notes notes) throws IOException {
+    private static void warnOfUnused(Path folder, Set<Path> files, WarningSink warnings)
+            throws IOException {
         Set<Path> used = new HashSet<>();
         for (Path file : files) {
             for (Path above = file.toAbsolutePath().normalize();
@@ -109,9 +111,9 @@ public final class ItemFolder {
         List<String> unused = new ArrayList<>();
         addUnused(folder, folder, used, unused);
         if (!unused.isEmpty()) {
-            notes.remark(
-                    new Remark(
-                            folder + ": left out " + Shown.names(unused),
+            warnings.warn(
+                    new Diagnostic(
+                            folder + ": left out " + DisplayText.names(unused),
                             "; name a file to import it",
                             "; to load a file, move it beside the definition and name it after its table"));
         }
@@ -119,10 +121,10 @@ public final class ItemFolder {
 
     private static void addUnused(Path root, Path folder, Set<Path> used, List<String> unused)
             throws IOException {
-        for (Path entry : Listing.entries(folder)) {
+        for (Path entry : Folders.entries(folder)) {
             boolean isFolder = Files.isDirectory(entry);
             if (!used.contains(entry.toAbsolutePath().normalize())) {
-                if (!isPartOfExport(Listing.name(entry))) {
+                if (!isPartOfExport(Folders.name(entry))) {
                     unused.add(root.relativize(entry) + (isFolder ? "/" : ""));
                 }
             } else if (isFolder) {

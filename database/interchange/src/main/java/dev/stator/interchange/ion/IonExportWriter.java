@@ -40,8 +40,8 @@ public final class IonExportWriter {
     private void write(ExportRecord record) throws IOException {
         ion.stepIn(IonType.STRUCT);
         switch (record) {
-            case ExportRecord.Whole(Item item) -> write("Item", Optional.of(item));
-            case ExportRecord.Changed changed -> {
+            case ExportRecord.Full(Item item) -> write("Item", Optional.of(item));
+            case ExportRecord.Incremental changed -> {
                 ion.setFieldName("Record");
                 ion.stepIn(IonType.STRUCT);
                 ion.setFieldName("Metadata");

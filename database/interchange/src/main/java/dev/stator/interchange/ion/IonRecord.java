@@ -6,10 +6,10 @@ import com.amazon.ion.IonType;
 import com.amazon.ion.system.IonReaderBuilder;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.DisplayText;
+import dev.stator.interchange.FilePosition;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Place;
-import dev.stator.interchange.Remark;
-import dev.stator.interchange.Shown;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
@@ -35,7 +35,7 @@ import java.util.function.Function;
  *
  * @param symbols the text of the local symbol tables that are in force
  */
-record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord {
+record IonRecord(FilePosition position, byte[] text, byte[] symbols) implements ItemRecord {
     private static final IonReaderBuilder READERS = IonReaderBuilder.standard().immutable();
 
     /** The levels of an item, and those around it. */
@@ -77,16 +77,17 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
     @Override
     public Change change() throws BadRecordException {
         if (!TextFile.isUtf8(text)) {
-            throw new BadRecordException(place, TextFile.notUtf8(text));
+            throw new BadRecordException(position, TextFile.notUtf8(text));
         }
         try (IonReader reader = open(withSymbols())) {
             if (reader.next() != IonType.STRUCT
-                    || !(new Values(reader).value() instanceof AttributeValue.M(var members))) {
-                throw new BadRecordException(place, "an item is a struct, in {}");
+                    || !(new ValueParser(reader).value()
+                            instanceof AttributeValue.M(var members))) {
+                throw new BadRecordException(position, "an item is a struct, in {}");
             }
             if (reader.next() != null) {
                 throw BadRecordException.malformed(
-                        place, Remark.of("no Ion: there is more after the end of the item"));
+                        position, Diagnostic.of("no Ion: there is more after the end of the item"));
             }
             if (members.size() == 1 && members.get("Item") instanceof AttributeValue.M(var item)) {
                 return new Change.Put(new Item(item));
@@ -100,13 +101,13 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
             }
             return new Change.Put(new Item(members));
         } catch (ApiException e) {
-            throw new BadRecordException(place, e.error().message());
+            throw new BadRecordException(position, e.error().message());
         } catch (IonException | IOException | IllegalArgumentException | ArithmeticException e) {
             throw BadRecordException.malformed(
-                    place,
-                    Remark.of(
+                    position,
+                    Diagnostic.of(
                             "no Ion: a malformed value, an undefined symbol, or an open quote or bracket in "
-                                    + Shown.text(new String(text, StandardCharsets.UTF_8))));
+                                    + DisplayText.text(new String(text, StandardCharsets.UTF_8))));
         }
     }
 
@@ -160,12 +161,12 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
         return ApiException.validation("more than an item of 400 KB can hold");
     }
 
-    private static final class Values {
+    private static final class ValueParser {
         private final IonReader reader;
         private int count;
         private int nameChars;
 
-        Values(IonReader reader) {
+        ValueParser(IonReader reader) {
             this.reader = reader;
         }
 
@@ -214,7 +215,7 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
                 nameChars += name.length(); // A short symbol may stand for a long name.
                 if (!entries.put(name, value())) {
                     throw ApiException.validation(
-                            "\"" + Shown.text(name) + "\" comes twice in one struct");
+                            "\"" + DisplayText.text(name) + "\" comes twice in one struct");
                 }
             }
             reader.stepOut();

@@ -6,7 +6,7 @@ import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.OversizeRecord;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.UnreadableFileException;
-import dev.stator.interchange.text.Window;
+import dev.stator.interchange.text.LookaheadBuffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.IntPredicate;
@@ -40,7 +40,7 @@ public final class IonTextReader implements RecordReader {
     /** The tables are parsed again with each record that refers to them. */
     private static final int SYMBOLS_BYTES_MAX = 256 << 10;
 
-    private final Window window;
+    private final LookaheadBuffer input;
 
     /** The text of the local symbol tables that are in force. */
     private byte[] symbols = NO_SYMBOLS;
@@ -51,7 +51,7 @@ public final class IonTextReader implements RecordReader {
      * @param in in UTF-8; closed with this reader
      */
     public IonTextReader(InputStream in, String file) {
-        window = new Window(in, file);
+        input = new LookaheadBuffer(in, file);
     }
 
     /** Whether a text begins as Ion does. */
@@ -77,59 +77,59 @@ public final class IonTextReader implements RecordReader {
         }
         symbols =
                 MAY_APPEND.matcher(text).find()
-                        ? new IonRecord(struct.place(), struct.text(), symbols).withSymbols()
+                        ? new IonRecord(struct.position(), struct.text(), symbols).withSymbols()
                         : struct.text();
         if (symbols.length > SYMBOLS_BYTES_MAX) {
             throw new UnreadableFileException(
-                    struct.place().file(),
+                    struct.position().file(),
                     "more than " + (SYMBOLS_BYTES_MAX >> 10) + " KiB of Ion symbol tables");
         }
         return true;
     }
 
     private @Nullable ItemRecord nextStruct() throws IOException {
-        window.skipPassing();
-        for (int skipped = between(); skipped > 0; skipped = between()) {
-            openLists += window.at(0) == '[' ? 1 : window.at(0) == ']' ? -1 : 0;
-            window.advance(skipped);
+        input.skipOversize();
+        for (int skipped = separatorLength(); skipped > 0; skipped = separatorLength()) {
+            openLists += input.at(0) == '[' ? 1 : input.at(0) == ']' ? -1 : 0;
+            input.advance(skipped);
         }
-        int length = window.measure(new Struct());
-        if (length == Window.BEYOND) {
-            return new OversizeRecord(window.place(), window.pass(new Struct()));
+        int length = input.measure(new StructScanner());
+        if (length == LookaheadBuffer.TOO_FAR) {
+            return new OversizeRecord(input.position(), input.streamOversize(new StructScanner()));
         }
         if (length == 0) {
             if (openLists > 0) {
                 throw new UnreadableFileException(
-                        window.place().file(), "the Ion text ends within a list; copy it again");
+                        input.position().file(), "the Ion text ends within a list; copy it again");
             }
             return null;
         }
-        while (isSpace(window.at(length - 1))) {
+        while (isSpace(input.at(length - 1))) {
             length--;
         }
-        byte[] text = window.copy(0, length);
+        byte[] text = input.copy(0, length);
         boolean refers =
                 symbols.length > 0 && SYMBOL_ID.matcher(new String(text, ISO_8859_1)).find();
-        ItemRecord record = new IonRecord(window.place(), text, refers ? symbols : NO_SYMBOLS);
-        window.advance(length);
+        ItemRecord record = new IonRecord(input.position(), text, refers ? symbols : NO_SYMBOLS);
+        input.advance(length);
         return record;
     }
 
     /** Returns how many of the next bytes stand between structs; 0 where one begins. */
-    private int between() throws IOException {
-        int c = window.at(0);
+    private int separatorLength() throws IOException {
+        int c = input.at(0);
         if (isSpace(c) || c == '[' || c == ']' || c == ',') {
             return 1;
         }
         if (startsWith("//", 0)) {
-            return Math.max(0, window.measure(each -> each != '\n' && each != '\r'));
+            return Math.max(0, input.measure(each -> each != '\n' && each != '\r'));
         }
         if (startsWith("/*", 0)) {
             int at = 2;
-            while (window.at(at) >= 0 && !startsWith("*/", at)) {
+            while (input.at(at) >= 0 && !startsWith("*/", at)) {
                 at++;
             }
-            return window.at(at) >= 0 ? at + 2 : 0;
+            return input.at(at) >= 0 ? at + 2 : 0;
         }
         if (!startsWith(VERSION, 0)) {
             return 0;
@@ -146,7 +146,7 @@ public final class IonTextReader implements RecordReader {
 
     private boolean startsWith(String text, int offset) throws IOException {
         for (int i = 0; i < text.length(); i++) {
-            if (window.at(offset + i) != text.charAt(i)) {
+            if (input.at(offset + i) != text.charAt(i)) {
                 return false;
             }
         }
@@ -155,14 +155,14 @@ public final class IonTextReader implements RecordReader {
 
     @Override
     public void close() throws IOException {
-        window.close();
+        input.close();
     }
 
     /**
      * Finds the end of a struct from its bytes in turn. What has no bracket ends with its line, and
      * what is not closed ends before a line that begins with the dollar sign of a version marker.
      */
-    private static final class Struct implements IntPredicate {
+    private static final class StructScanner implements IntPredicate {
         private enum State {
             VALUES,
             QUOTED,

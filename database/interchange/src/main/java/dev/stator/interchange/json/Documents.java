@@ -1,6 +1,6 @@
 package dev.stator.interchange.json;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Utf8;
@@ -144,7 +144,7 @@ public final class Documents {
         int from = Math.clamp(offset - SHOWN_BYTES / 2, 0, text.length);
         int length = Math.min(SHOWN_BYTES, text.length - from);
         return "unexpected text in '"
-                + Shown.text(new String(text, from, length, StandardCharsets.UTF_8))
+                + DisplayText.text(new String(text, from, length, StandardCharsets.UTF_8))
                 + "'";
     }
 

@@ -30,7 +30,7 @@ enum Envelope {
     private static final Set<String> REQUEST_KINDS = Set.of("PutRequest", "DeleteRequest");
 
     /** What the API, the AWS CLI and the SDKs put beside the items. */
-    private static final Set<String> BESIDE_ITEMS =
+    private static final Set<String> METADATA_MEMBERS =
             Set.of(
                     "Count",
                     "ScannedCount",
@@ -68,7 +68,7 @@ enum Envelope {
      * @param followsItems whether plain items precede it; it may then have no unknown member
      */
     static Optional<Envelope> of(byte[] text, JsonTarget target, boolean followsItems) {
-        Members members = new Members(target);
+        Classifier members = new Classifier(target);
         try (JsonParser parser = Documents.parser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT || !members.read(parser)) {
                 return Optional.empty();
@@ -83,14 +83,14 @@ enum Envelope {
                 : Optional.ofNullable(members.kind);
     }
 
-    private static final class Members {
+    private static final class Classifier {
         private final JsonTarget target;
         private @Nullable Envelope kind;
         private boolean hasUnknown;
         private boolean hasCountAsKey;
         private boolean hasScannedCount;
 
-        Members(JsonTarget target) {
+        Classifier(JsonTarget target) {
             this.target = target;
         }
 
@@ -99,7 +99,7 @@ enum Envelope {
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 JsonToken value = parser.nextToken();
-                if (BESIDE_ITEMS.contains(name)) {
+                if (METADATA_MEMBERS.contains(name)) {
                     hasCountAsKey |= target.keys().contains(name);
                     hasScannedCount |= name.equals("ScannedCount");
                 } else if (value == JsonToken.START_ARRAY) {
@@ -150,7 +150,7 @@ enum Envelope {
         String outer = path.getFirst().member;
         return switch (this) {
             case PAGE -> path.size() == 2 && outer.equals(ITEMS);
-            case REQUESTS -> path.size() == 2 && !BESIDE_ITEMS.contains(outer);
+            case REQUESTS -> path.size() == 2 && !METADATA_MEMBERS.contains(outer);
             case BATCH -> path.size() == 3 && BATCHES.contains(outer) && !path.get(1).isArray;
             case MODEL ->
                     outer.equals(WorkbenchModel.TABLES)
@@ -177,7 +177,7 @@ enum Envelope {
 
     /** Whether a member of the envelope may hold data that a reader passes over. */
     boolean isForeign(String member, int firstByte) {
-        return !BESIDE_ITEMS.contains(member)
+        return !METADATA_MEMBERS.contains(member)
                 && switch (this) {
                     case PAGE -> !member.equals(ITEMS);
                     case REQUESTS -> firstByte != '[';

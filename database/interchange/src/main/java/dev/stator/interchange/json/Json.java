@@ -190,7 +190,7 @@ public sealed interface Json {
         };
     }
 
-    default String written() {
+    default String serialize() {
         StringBuilder text = new StringBuilder();
         write(text);
         return text.toString();

@@ -3,15 +3,15 @@ package dev.stator.interchange.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.BrokenRecord;
+import dev.stator.interchange.DisplayText;
+import dev.stator.interchange.FilePosition;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Notes;
 import dev.stator.interchange.OversizeRecord;
-import dev.stator.interchange.Place;
 import dev.stator.interchange.RecordReader;
-import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.WarningSink;
 import dev.stator.interchange.json.Envelope.Level;
-import dev.stator.interchange.text.Window;
+import dev.stator.interchange.text.LookaheadBuffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -32,13 +32,13 @@ public final class JsonDocumentReader implements RecordReader {
 
     private static final int NAME_BYTES_MAX = 2 << 10;
 
-    private final Window window;
+    private final LookaheadBuffer input;
     private final String file;
     private final JsonTarget target;
-    private final Notes notes;
+    private final WarningSink warnings;
 
     /** Null while the file is only searched for the names of tables. */
-    private final @Nullable TableChoice choice;
+    private final @Nullable TableFilter filter;
 
     private final SequencedSet<String> tables = new LinkedHashSet<>();
     private final SequencedSet<String> foreignMembers = new LinkedHashSet<>();
@@ -50,44 +50,48 @@ public final class JsonDocumentReader implements RecordReader {
     private List<String> modelTables = List.of();
     private long outerArrays;
     private String lastString = "";
-    private boolean isTaken = true;
+    private boolean isSelected = true;
     private boolean hasPlainItems;
     private boolean hasContent;
-    private boolean isOver;
+    private boolean isFinished;
 
     /** Finds the tables that the whole file names. */
-    public interface Tables {
+    public interface TableFinder {
         SequencedSet<String> find() throws IOException;
     }
 
     /**
      * @param in in UTF-8; closed with this reader
      * @param inFile is asked only if the file names another table before the target
-     * @param notes hears what was left out, after the last record
+     * @param warnings hears what was left out, after the last record
      */
     public JsonDocumentReader(
-            InputStream in, String file, JsonTarget target, Tables inFile, Notes notes) {
-        this(in, file, target, new TableChoice(file, target.table(), inFile), notes);
+            InputStream in,
+            String file,
+            JsonTarget target,
+            TableFinder inFile,
+            WarningSink warnings) {
+        this(in, file, target, new TableFilter(file, target.table(), inFile), warnings);
     }
 
     private JsonDocumentReader(
             InputStream in,
             String file,
             JsonTarget target,
-            @Nullable TableChoice choice,
-            Notes notes) {
-        window = new Window(in, file);
+            @Nullable TableFilter filter,
+            WarningSink warnings) {
+        input = new LookaheadBuffer(in, file);
         this.file = file;
         this.target = target;
-        this.choice = choice;
-        this.notes = notes;
+        this.filter = filter;
+        this.warnings = warnings;
     }
 
     /** Reads a text to its end, closes it, and returns the tables that it names. */
     public static SequencedSet<String> tablesIn(InputStream in, String file, JsonTarget target)
             throws IOException {
         try (JsonDocumentReader reader =
-                new JsonDocumentReader(in, file, target, (TableChoice) null, note -> {})) {
+                new JsonDocumentReader(in, file, target, (TableFilter) null, note -> {})) {
             while (reader.next() != null) {
                 // Names are collected on the way.
             }
@@ -103,9 +107,9 @@ public final class JsonDocumentReader implements RecordReader {
     @Override
     public @Nullable ItemRecord next() throws IOException {
         while (true) {
-            window.skipPassing();
-            int c = window.at(0);
-            if (c == Window.END) {
+            input.skipOversize();
+            int c = input.at(0);
+            if (c == LookaheadBuffer.END) {
                 return end();
             }
             ItemRecord record = step(c);
@@ -113,10 +117,10 @@ public final class JsonDocumentReader implements RecordReader {
                 continue;
             }
             hasContent = true;
-            if (path.isEmpty() || isTaken || choice == null) {
+            if (path.isEmpty() || isSelected || filter == null) {
                 return record;
             }
-            choice.leaveOutRow();
+            filter.skipRow();
         }
     }
 
@@ -124,13 +128,13 @@ public final class JsonDocumentReader implements RecordReader {
     private @Nullable ItemRecord step(int c) throws IOException {
         boolean expectsItem = path.isEmpty() || envelope.holdsItems(path);
         if (c == ',' || c == ' ' || c == '\t' || c == '\n' || c == '\r') {
-            window.advance(1);
+            input.advance(1);
         } else if (c == ']' || c == '}') {
             leave();
         } else if (c == '[' && path.isEmpty()) {
             outerArrays++;
             hasContent = true;
-            window.advance(1);
+            input.advance(1);
         } else if (expectsItem) {
             return c == '{' ? object() : stray();
         } else if (c == '{' || c == '[') {
@@ -140,20 +144,20 @@ public final class JsonDocumentReader implements RecordReader {
         } else if (c == ':') {
             member();
         } else {
-            window.advance(1);
+            input.advance(1);
         }
         return null;
     }
 
     private @Nullable ItemRecord object() throws IOException {
-        Place place = window.place();
-        Extent extent = new Extent(place.column());
-        int length = window.measure(extent);
-        boolean isOversize = length == Window.BEYOND;
-        byte[] text = window.copy(0, isOversize ? Window.RECORD_BYTES_MAX : length);
+        FilePosition position = input.position();
+        ObjectScanner scanner = new ObjectScanner(position.column());
+        int length = input.measure(scanner);
+        boolean isOversize = length == LookaheadBuffer.TOO_FAR;
+        byte[] text = input.copy(0, isOversize ? LookaheadBuffer.RECORD_BYTES_MAX : length);
         if (path.isEmpty()) {
             Envelope found =
-                    extent.hasArray()
+                    scanner.hasArray()
                             ? Envelope.of(text, target, hasPlainItems).orElse(null)
                             : null;
             if (found != null) {
@@ -163,15 +167,16 @@ public final class JsonDocumentReader implements RecordReader {
             hasPlainItems = true;
         }
         if (isOversize) {
-            return new OversizeRecord(place, window.pass(new Extent(place.column())));
+            return new OversizeRecord(
+                    position, input.streamOversize(new ObjectScanner(position.column())));
         }
-        window.advance(length);
-        if (!extent.isClosed()) {
+        input.advance(length);
+        if (!scanner.isClosed()) {
             path.clear();
             outerArrays = 0;
-            return new BrokenRecord(place, "the file ends within this item", text);
+            return new BrokenRecord(position, "the file ends within this item", text);
         }
-        return new JsonRecord(place, text, target.types());
+        return new JsonRecord(position, text, target.types());
     }
 
     private void begin(Envelope found, byte[] text) throws IOException {
@@ -189,17 +194,17 @@ public final class JsonDocumentReader implements RecordReader {
             throw new UnreadableFileException(
                     file,
                     "line %d is nested deeper than %d levels"
-                            .formatted(window.place().line(), Documents.NESTING_MAX));
+                            .formatted(input.position().line(), Documents.NESTING_MAX));
         }
         if (!path.isEmpty()) {
             path.getLast().index++;
         }
         path.add(new Level(isArray));
-        window.advance(1);
+        input.advance(1);
         if (envelope.holdsItems(path)) {
             String table = envelope.table(path, modelTables);
             remember(table, tables);
-            isTaken = table.isEmpty() || choice == null || choice.takes(table);
+            isSelected = table.isEmpty() || filter == null || filter.includes(table);
         }
     }
 
@@ -215,14 +220,14 @@ public final class JsonDocumentReader implements RecordReader {
         } else {
             path.removeLast();
         }
-        window.advance(1);
+        input.advance(1);
     }
 
     /** Consumes a string, and keeps its beginning as it is written. */
     private void string() throws IOException {
-        window.advance(1);
+        input.advance(1);
         InputStream content =
-                window.pass(
+                input.streamOversize(
                         new IntPredicate() {
                             private boolean isEscaped;
 
@@ -234,40 +239,40 @@ public final class JsonDocumentReader implements RecordReader {
                             }
                         });
         lastString = new String(content.readNBytes(NAME_BYTES_MAX), UTF_8).replace("\\/", "/");
-        window.skipPassing();
-        window.advance(window.at(0) == Window.END ? 0 : 1);
+        input.skipOversize();
+        input.advance(input.at(0) == LookaheadBuffer.END ? 0 : 1);
     }
 
     private void member() throws IOException {
         path.getLast().member = lastString;
         do {
-            window.advance(1);
-        } while (window.at(0) >= 0 && window.at(0) <= ' ');
-        if (path.size() == 1 && envelope.isForeign(lastString, window.at(0))) {
+            input.advance(1);
+        } while (input.at(0) >= 0 && input.at(0) <= ' ');
+        if (path.size() == 1 && envelope.isForeign(lastString, input.at(0))) {
             remember(lastString, foreignMembers);
         }
     }
 
     /** Consumes what stands where an item should: an element of an array, or the rest of a line. */
     private ItemRecord stray() throws IOException {
-        Place place = window.place();
+        FilePosition position = input.position();
         boolean isElement = outerArrays > 0 || !path.isEmpty();
-        int length = window.measure(new Stray(isElement));
-        if (length == Window.BEYOND) {
-            return new OversizeRecord(place, window.pass(new Stray(isElement)));
+        int length = input.measure(new StrayScanner(isElement));
+        if (length == LookaheadBuffer.TOO_FAR) {
+            return new OversizeRecord(position, input.streamOversize(new StrayScanner(isElement)));
         }
-        byte[] text = window.copy(0, length);
-        window.advance(length);
-        return new BrokenRecord(place, "an item is an object, in {}", text);
+        byte[] text = input.copy(0, length);
+        input.advance(length);
+        return new BrokenRecord(position, "an item is an object, in {}", text);
     }
 
-    private static final class Stray implements IntPredicate {
+    private static final class StrayScanner implements IntPredicate {
         private final boolean isElement;
         private int open;
         private boolean inString;
         private boolean isEscaped;
 
-        Stray(boolean isElement) {
+        StrayScanner(boolean isElement) {
             this.isElement = isElement;
         }
 
@@ -291,20 +296,20 @@ public final class JsonDocumentReader implements RecordReader {
             path.clear();
             outerArrays = 0;
             return new BrokenRecord(
-                    window.place(),
+                    input.position(),
                     "the file is cut short: it ends before its brackets are closed",
                     new byte[0]);
         }
-        if (!isOver && choice != null) {
-            isOver = true;
+        if (!isFinished && filter != null) {
+            isFinished = true;
             if (!hasContent) {
                 throw new UnreadableFileException(file, "holds no rows");
             }
-            choice.report(notes);
+            filter.report(warnings);
             if (!foreignMembers.isEmpty()) {
-                notes.accept(
+                warnings.accept(
                         "an object around the items has members that are left out: "
-                                + Shown.names(foreignMembers)
+                                + DisplayText.names(foreignMembers)
                                 + "; it is an item itself if it has the table's key");
             }
         }
@@ -313,6 +318,6 @@ public final class JsonDocumentReader implements RecordReader {
 
     @Override
     public void close() throws IOException {
-        window.close();
+        input.close();
     }
 }

@@ -16,8 +16,8 @@ public final class JsonExportWriter {
         try (JsonGenerator json = JsonWriter.to(target)) {
             json.writeStartObject();
             switch (record) {
-                case ExportRecord.Whole(Item item) -> write("Item", item, json);
-                case ExportRecord.Changed changed -> {
+                case ExportRecord.Full(Item item) -> write("Item", item, json);
+                case ExportRecord.Incremental changed -> {
                     json.writeObjectPropertyStart("Metadata");
                     json.writeName("WriteTimestampMicros");
                     JsonWriter.write(

@@ -95,7 +95,7 @@ final class JsonMembers {
 
     static boolean bool(Json json) {
         if (json instanceof Json.Text(String word)) {
-            return TruthWords.valueOf(word).orElseThrow(IllegalArgumentException::new);
+            return BooleanStrings.valueOf(word).orElseThrow(IllegalArgumentException::new);
         }
         return switch (as(Json.Raw.class, json).literal()) {
             case "true" -> true;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.FilePosition;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Place;
-import dev.stator.interchange.Remark;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.AttributeValue;
 import java.util.SequencedMap;
@@ -24,22 +24,23 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code {"DeleteRequest":{"Key":{…}}}}</td><td>another one</td></tr>
  * </table>
  */
-public record JsonRecord(Place place, byte[] text, PlainTypes types) implements ItemRecord {
+public record JsonRecord(FilePosition position, byte[] text, TypeOverrides types)
+        implements ItemRecord {
     @Override
     public Change change() throws BadRecordException {
         try {
             if (Documents.readItem(text, types.asText()) instanceof AttributeValue.M(var members)) {
                 return change(members);
             }
-            throw new BadRecordException(place, "an item is an object, in {}");
+            throw new BadRecordException(position, "an item is an object, in {}");
         } catch (Documents.MalformedException e) {
             throw BadRecordException.malformed(
-                    placeOf(e.offset()),
+                    positionOf(e.offset()),
                     TextFile.isUtf8(text)
-                            ? Remark.of(String.valueOf(e.getMessage()))
+                            ? Diagnostic.of(String.valueOf(e.getMessage()))
                             : TextFile.notUtf8(text));
         } catch (TypedValues.NotTypedException e) {
-            throw new BadRecordException(place, String.valueOf(e.getMessage()));
+            throw new BadRecordException(position, String.valueOf(e.getMessage()));
         }
     }
 
@@ -47,7 +48,7 @@ public record JsonRecord(Place place, byte[] text, PlainTypes types) implements 
             throws TypedValues.NotTypedException {
         if (members.size() == 1) {
             SequencedMap<String, AttributeValue> item = object(members, "Item");
-            if (item != null && TypedValues.areIn(item)) {
+            if (item != null && TypedValues.isTypedItem(item)) {
                 return new Change.Put(TypedValues.item(item));
             }
         }
@@ -69,14 +70,14 @@ public record JsonRecord(Place place, byte[] text, PlainTypes types) implements 
         if (keys != null
                 && metadata != null
                 && !TypedValues.isTyped(metadata)
-                && TypedValues.areIn(keys)) {
+                && TypedValues.isTypedItem(keys)) {
             SequencedMap<String, AttributeValue> image = object(members, "NewImage");
             return image == null
                     ? new Change.Delete(TypedValues.item(keys))
                     : new Change.Put(TypedValues.item(image), true);
         }
         return new Change.Put(
-                TypedValues.areIn(members) ? TypedValues.item(members) : types.item(members));
+                TypedValues.isTypedItem(members) ? TypedValues.item(members) : types.item(members));
     }
 
     private static @Nullable SequencedMap<String, AttributeValue> object(
@@ -84,7 +85,7 @@ public record JsonRecord(Place place, byte[] text, PlainTypes types) implements 
         return members.get(name) instanceof AttributeValue.M(var entries) ? entries : null;
     }
 
-    private Place placeOf(int offset) {
+    private FilePosition positionOf(int offset) {
         int end = Math.min(offset, text.length);
         int lines = 0;
         int lineStart = 0;
@@ -95,7 +96,7 @@ public record JsonRecord(Place place, byte[] text, PlainTypes types) implements 
             }
         }
         int characters = new String(text, lineStart, end - lineStart, UTF_8).length();
-        long column = lines == 0 ? place.column() + characters : 1L + characters;
-        return new Place(place.file(), place.line() + lines, column);
+        long column = lines == 0 ? position.column() + characters : 1L + characters;
+        return new FilePosition(position.file(), position.line() + lines, column);
     }
 }

@@ -8,4 +8,4 @@ import java.util.List;
  * @param table its name; empty if it is not known
  * @param keys the names of its key attributes, which tell an item from an object around items
  */
-public record JsonTarget(String table, List<String> keys, PlainTypes types) {}
+public record JsonTarget(String table, List<String> keys, TypeOverrides types) {}

@@ -30,7 +30,7 @@ public final class TypedValues {
      * Whether an object is an item with types. A plain item is never taken for one: it has a key,
      * which is a string or a number, and no object.
      */
-    static boolean areIn(Map<String, AttributeValue> attributes) {
+    static boolean isTypedItem(Map<String, AttributeValue> attributes) {
         boolean some = false;
         for (AttributeValue value : attributes.values()) {
             if (!(value instanceof AttributeValue.M(var entries))) {
@@ -126,18 +126,18 @@ public final class TypedValues {
         };
     }
 
-    private interface Reading<T> {
+    private interface ElementParser<T> {
         T read(String type, AttributeValue value) throws NotTypedException;
     }
 
-    private static <T> List<T> all(String type, AttributeValue content, Reading<T> reading)
+    private static <T> List<T> all(String type, AttributeValue content, ElementParser<T> parser)
             throws NotTypedException {
         if (!(content instanceof AttributeValue.L(List<AttributeValue> elements))) {
             throw new NotTypedException(type + " is an array");
         }
         List<T> read = new ArrayList<>(elements.size());
         for (AttributeValue element : elements) {
-            read.add(reading.read(type, element));
+            read.add(parser.read(type, element));
         }
         return read;
     }

@@ -1,7 +1,7 @@
 package dev.stator.interchange.json;
 
 import dev.stator.interchange.UnreadableFileException;
-import dev.stator.interchange.text.Window;
+import dev.stator.interchange.text.LookaheadBuffer;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class WorkbenchModel {
 
     /** Whether a text begins as a model does. */
     public static boolean isIn(byte[] head) {
-        JsonTarget any = new JsonTarget("", List.of(), PlainTypes.NONE);
+        JsonTarget any = new JsonTarget("", List.of(), TypeOverrides.NONE);
         return Envelope.of(head, any, false).orElse(null) == Envelope.MODEL;
     }
 
@@ -46,7 +46,7 @@ public final class WorkbenchModel {
 
     private static List<AttributeValue> tables(byte[] text, String file)
             throws UnreadableFileException {
-        if (text.length >= Window.RECORD_BYTES_MAX) {
+        if (text.length >= LookaheadBuffer.RECORD_BYTES_MAX) {
             throw new UnreadableFileException(file, "a NoSQL Workbench model of more than 16 MB");
         }
         try {
@@ -84,12 +84,12 @@ public final class WorkbenchModel {
             for (AttributeValue index : Documents.elements(table, kind)) {
                 // A model has one throughput for a table and its global indexes.
                 AttributeValue own = kind.startsWith("Global") ? throughput : null;
-                AttributesBuilder made = keyed(index, "IndexName", own, definitions);
+                AttributesBuilder built = keyed(index, "IndexName", own, definitions);
                 AttributeValue projection = Documents.member(index, "Projection");
-                made.put(
+                built.put(
                         "Projection",
                         projection == null ? object("ProjectionType", "ALL").toMap() : projection);
-                indexes.add(made.toMap());
+                indexes.add(built.toMap());
             }
             if (!indexes.isEmpty()) {
                 request.put(kind, new AttributeValue.L(indexes));

@@ -57,7 +57,7 @@ public class GzipStream extends InputStream {
             if (!isInMember && !beginMember()) {
                 return -1;
             }
-            demandInput();
+            requireInput();
             inflater.setInput(input);
             try {
                 count = inflater.inflate(target, offset, length);
@@ -84,9 +84,9 @@ public class GzipStream extends InputStream {
             return false;
         }
         checksum.reset();
-        boolean isMarked =
+        boolean hasMagic =
                 !isPadded && number(1) == 0x1F && number(1) == 0x8B && number(1) == DEFLATE;
-        long flags = isMarked ? number(1) : RESERVED;
+        long flags = hasMagic ? number(1) : RESERVED;
         if ((flags & RESERVED) != 0) {
             throw new ZipException(
                     start == 0
@@ -126,7 +126,7 @@ public class GzipStream extends InputStream {
     private long number(int bytes) throws IOException {
         long value = 0;
         for (int i = 0; i < bytes; i++) {
-            demandInput();
+            requireInput();
             byte next = input.get();
             checksum.update(next);
             value |= (next & 0xFFL) << (Byte.SIZE * i);
@@ -134,7 +134,7 @@ public class GzipStream extends InputStream {
         return value;
     }
 
-    private void demandInput() throws IOException {
+    private void requireInput() throws IOException {
         if (!hasInput()) {
             throw new EOFException("cut short after " + filledBytes + " bytes");
         }

@@ -2,7 +2,7 @@ package dev.stator.interchange.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.interchange.Remark;
+import dev.stator.interchange.Diagnostic;
 import dev.stator.interchange.UnreadableFileException;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
@@ -26,10 +26,10 @@ public final class TextFile {
 
     private static final int BUFFER_BYTES = 128 << 10;
 
-    private static final int TAR_MARK_AT = 257;
+    private static final int TAR_MAGIC_OFFSET = 257;
 
     /** So many bytes tell the files that are no text. */
-    private static final int KNOWN_BYTES = TAR_MARK_AT + 5;
+    private static final int SIGNATURE_BYTES = TAR_MAGIC_OFFSET + 5;
 
     private static final int[] ZSTD = {0x28, 0xB5, 0x2F, 0xFD};
     private static final int SHOWN_CHARS = 10;
@@ -41,25 +41,27 @@ public final class TextFile {
     private TextFile() {}
 
     /** What other files begin with, and what to do about it. */
-    private record Known(int[] start, String what) {}
+    private record Signature(int[] start, String what) {}
 
-    private record Encoding(Charset charset, int markBytes) {}
+    private record Encoding(Charset charset, int bomBytes) {}
 
-    private static final Known[] OTHERS = {
-        new Known(
+    private static final Signature[] UNSUPPORTED = {
+        new Signature(
                 new int[] {'P', 'K', 3, 4},
                 "an Excel workbook or a zip archive; save the sheet as CSV, or unpack it"),
-        new Known(
+        new Signature(
                 new int[] {0xD0, 0xCF, 0x11, 0xE0}, "an old Excel workbook; save the sheet as CSV"),
-        new Known(ZSTD, "compressed with zstd; decompress it first"),
-        new Known(
+        new Signature(ZSTD, "compressed with zstd; decompress it first"),
+        new Signature(
                 new int[] {'B', 'Z', 'h', ANY, '1', 'A', 'Y', '&'},
                 "compressed with bzip2; decompress it first"),
-        new Known(new int[] {0xFD, '7', 'z', 'X', 'Z'}, "compressed with xz; decompress it first"),
-        new Known(new int[] {0xE0, 1, 0, 0xEA}, "binary Ion; convert it to Ion text first"),
-        new Known(new int[] {'P', 'A', 'R', '1', 0x15}, "Parquet; convert it to CSV or JSON first"),
-        new Known(new int[] {'%', 'P', 'D', 'F', '-'}, "a PDF document, and no data"),
-        new Known(new int[] {'7', 'z', 0xBC, 0xAF}, "a 7z archive; extract it first"),
+        new Signature(
+                new int[] {0xFD, '7', 'z', 'X', 'Z'}, "compressed with xz; decompress it first"),
+        new Signature(new int[] {0xE0, 1, 0, 0xEA}, "binary Ion; convert it to Ion text first"),
+        new Signature(
+                new int[] {'P', 'A', 'R', '1', 0x15}, "Parquet; convert it to CSV or JSON first"),
+        new Signature(new int[] {'%', 'P', 'D', 'F', '-'}, "a PDF document, and no data"),
+        new Signature(new int[] {'7', 'z', 0xBC, 0xAF}, "a 7z archive; extract it first"),
     };
 
     /**
@@ -78,13 +80,13 @@ public final class TextFile {
     public static InputStream open(
             InputStream raw, Path file, @Nullable Charset encoding, LongConsumer bytesRead)
             throws IOException {
-        InputStream in = buffered(new Counting(raw, bytesRead));
+        InputStream in = buffered(new CountingStream(raw, bytesRead));
         try {
             if (startsWith(head(in, 2), 0x1F, 0x8B)) {
-                in = buffered(new Unpacking(in, file.toString()));
+                in = buffered(new GzipFileStream(in, file.toString()));
             }
             byte[] head = head(in, HEAD_BYTES);
-            refuseOthers(head, file.toString());
+            refuseUnsupported(head, file.toString());
             return decoded(in, head, encoding, file);
         } catch (IOException e) {
             in.close();
@@ -99,7 +101,7 @@ public final class TextFile {
      */
     public static InputStream ofImport(InputStream plain, String compression) throws IOException {
         InputStream in = new BufferedInputStream(plain);
-        byte[] head = head(in, KNOWN_BYTES);
+        byte[] head = head(in, SIGNATURE_BYTES);
         boolean isGzip = startsWith(head, 0x1F, 0x8B);
         if (isGzip || startsWith(head, ZSTD)) {
             throw new UnreadableFileException(
@@ -107,25 +109,25 @@ public final class TextFile {
                     "it is compressed by %s, and InputCompressionType is %s"
                             .formatted(isGzip ? "gzip" : "zstd", compression));
         }
-        refuseOthers(head, "");
+        refuseUnsupported(head, "");
         Encoding encoding = encodingOf(head, null);
         if (!encoding.charset().equals(UTF_8)) {
             throw new UnreadableFileException(
                     "", "it is text in " + encoding.charset() + "; save it as UTF-8");
         }
-        in.skipNBytes(encoding.markBytes());
+        in.skipNBytes(encoding.bomBytes());
         return in;
     }
 
-    private static void refuseOthers(byte[] head, String file) throws UnreadableFileException {
-        for (Known other : OTHERS) {
+    private static void refuseUnsupported(byte[] head, String file) throws UnreadableFileException {
+        for (Signature other : UNSUPPORTED) {
             if (startsWith(head, other.start)) {
                 throw new UnreadableFileException(file, other.what);
             }
         }
-        if (head.length > TAR_MARK_AT
+        if (head.length > TAR_MAGIC_OFFSET
                 && startsWith(
-                        Arrays.copyOfRange(head, TAR_MARK_AT - 1, KNOWN_BYTES),
+                        Arrays.copyOfRange(head, TAR_MAGIC_OFFSET - 1, SIGNATURE_BYTES),
                         0,
                         'u',
                         's',
@@ -137,11 +139,11 @@ public final class TextFile {
     }
 
     /** Whether a regular file has a byte-order mark, which overrides a given encoding. */
-    public static boolean isMarked(Path file) throws IOException {
+    public static boolean hasByteOrderMark(Path file) throws IOException {
         try (InputStream raw = buffered(Files.newInputStream(file));
                 InputStream in =
                         startsWith(head(raw, 2), 0x1F, 0x8B)
-                                ? new Unpacking(raw, file.toString())
+                                ? new GzipFileStream(raw, file.toString())
                                 : raw) {
             byte[] head = in.readNBytes(4);
             return startsWith(head, 0xEF, 0xBB, 0xBF)
@@ -162,36 +164,36 @@ public final class TextFile {
     private static InputStream decoded(
             InputStream in, byte[] head, @Nullable Charset given, Path file) throws IOException {
         Encoding encoding = encodingOf(head, given);
-        in.skipNBytes(encoding.markBytes());
+        in.skipNBytes(encoding.bomBytes());
         return encoding.charset().equals(UTF_8)
                 ? in
-                : buffered(new Transcoding(in, encoding.charset(), file.toString()));
+                : buffered(new TranscodingStream(in, encoding.charset(), file.toString()));
     }
 
     private static Encoding encodingOf(byte[] head, @Nullable Charset given) {
         Charset charset = given == null ? UTF_8 : given;
-        int mark = 0;
+        int bomBytes = 0;
         if (startsWith(head, 0xEF, 0xBB, 0xBF)) {
             charset = UTF_8;
-            mark = 3;
+            bomBytes = 3;
         } else if (startsWith(head, 0xFF, 0xFE, 0, 0)) {
             charset = Charset.forName("UTF-32LE");
-            mark = 4;
+            bomBytes = 4;
         } else if (startsWith(head, 0, 0, 0xFE, 0xFF)) {
             charset = Charset.forName("UTF-32BE");
-            mark = 4;
+            bomBytes = 4;
         } else if (startsWith(head, 0xFF, 0xFE)) {
             charset = Charset.forName("UTF-16LE");
-            mark = 2;
+            bomBytes = 2;
         } else if (startsWith(head, 0xFE, 0xFF)) {
             charset = Charset.forName("UTF-16BE");
-            mark = 2;
+            bomBytes = 2;
         } else if (given == null && head.length >= 4 && head[0] != 0 && head[1] == 0) {
             charset = Charset.forName(head[2] == 0 ? "UTF-32LE" : "UTF-16LE");
         } else if (given == null && head.length >= 4 && head[0] == 0 && head[3] != 0) {
             charset = Charset.forName(head[1] == 0 ? "UTF-32BE" : "UTF-16BE");
         }
-        return new Encoding(charset, mark);
+        return new Encoding(charset, bomBytes);
     }
 
     private static BufferedInputStream buffered(InputStream in) {
@@ -214,11 +216,11 @@ public final class TextFile {
      * What to do about bytes that are no UTF-8, with the text as it would be in the code page that
      * is the likeliest.
      */
-    public static Remark notUtf8(byte[] text) {
+    public static Diagnostic notUtf8(byte[] text) {
         String utf8 = new String(text, UTF_8);
         if (utf8.chars().anyMatch(c -> c >= 0x80 && c != REPLACEMENT)) {
             int bad = utf8.indexOf(REPLACEMENT);
-            return Remark.of(
+            return Diagnostic.of(
                     "a byte that is not UTF-8, as the rest is, behind \""
                             + shown(utf8.substring(Math.max(0, bad - SHOWN_CHARS), bad))
                             + "\"");
@@ -232,7 +234,7 @@ public final class TextFile {
                 read.substring(
                         Math.max(0, at - SHOWN_CHARS), Math.min(read.length(), at + SHOWN_CHARS));
         String guess = "; in windows-1252 it would be \"" + shown(shown) + "\": if that is right, ";
-        return new Remark(
+        return new Diagnostic(
                 "not UTF-8, though the file marks nothing else",
                 guess + "give --encoding=windows-1252",
                 guess + "convert the file from windows-1252 to UTF-8");
@@ -242,11 +244,11 @@ public final class TextFile {
         return text.replaceAll("\\p{Cntrl}", " ");
     }
 
-    private static final class Counting extends FilterInputStream {
+    private static final class CountingStream extends FilterInputStream {
         private final LongConsumer bytesRead;
         private long total;
 
-        Counting(InputStream in, LongConsumer bytesRead) {
+        CountingStream(InputStream in, LongConsumer bytesRead) {
             super(in);
             this.bytesRead = bytesRead;
         }

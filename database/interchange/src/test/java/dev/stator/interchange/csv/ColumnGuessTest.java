@@ -46,15 +46,15 @@ class ColumnGuessTest {
 
     @Test
     void whatKeptAColumnFromBeingNumbersIsTold() {
-        assertThat(guess(',', "1", "007", "2").note())
+        assertThat(guess(',', "1", "007", "2").warning())
                 .get()
                 .asString()
                 .contains("\"007\" in line 2", "imports it as numbers");
-        assertThat(guess(',', "1", "n/a", "2").note())
+        assertThat(guess(',', "1", "n/a", "2").warning())
                 .get()
                 .asString()
                 .contains("\"n/a\" in line 2 is no number", "refuses such rows only");
-        assertThat(guess(',', "Ann", "Bob").note()).isEmpty();
+        assertThat(guess(',', "Ann", "Bob").warning()).isEmpty();
     }
 
     @Test
@@ -68,7 +68,7 @@ class ColumnGuessTest {
     void aMarkThatMayStandBetweenThousandsIsNotGuessed() {
         for (String cell : new String[] {"1,234", "1.234"}) {
             assertThat(guess(';', cell).type()).isEqualTo(CellType.S);
-            assertThat(guess(';', cell).note()).get().asString().contains("thousands");
+            assertThat(guess(';', cell).warning()).get().asString().contains("thousands");
         }
         assertThat(guess(';', "1,234", "0,5").type()).isEqualTo(CellType.N);
         assertThat(guess(',', "1.234").type()).isEqualTo(CellType.N);

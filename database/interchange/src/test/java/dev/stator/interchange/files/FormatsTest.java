@@ -16,7 +16,7 @@ import dev.stator.interchange.csv.CsvColumns;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.JsonWriter;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
@@ -99,7 +99,7 @@ class FormatsTest {
 
     private List<Item> read(Path file, String key) throws IOException {
         CsvOptions table = new CsvOptions(null, List.of(), Map.of(), List.of(key), false);
-        ItemFile.Options options = new ItemFile.Options(null, null, table, PlainTypes.NONE, "t");
+        ItemFile.Options options = new ItemFile.Options(null, null, table, TypeOverrides.NONE, "t");
         List<Item> items = new ArrayList<>();
         try (RecordReader reader = new ItemFile(file, options).open(notes::add, bytes -> {})) {
             for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
@@ -175,10 +175,10 @@ class FormatsTest {
 
         String table(char separator) throws IOException, BadRecordException {
             CsvColumns columns = new CsvColumns(List.of(key));
-            items.forEach(columns::see);
+            items.forEach(columns::add);
             ByteArrayOutputStream table = new ByteArrayOutputStream();
             ByteArrayInputStream lines = new ByteArrayInputStream(lines("%s\n").getBytes(UTF_8));
-            columns.write(new JsonLinesReader(lines, "", PlainTypes.NONE), separator, table);
+            columns.write(new JsonLinesReader(lines, "", TypeOverrides.NONE), separator, table);
             return table.toString(UTF_8);
         }
     }

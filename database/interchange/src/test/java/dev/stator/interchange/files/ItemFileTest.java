@@ -13,7 +13,7 @@ import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.json.JsonWriter;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,7 +51,7 @@ class ItemFileTest {
                         null,
                         encoding.length == 0 ? null : encoding[0],
                         table,
-                        PlainTypes.NONE,
+                        TypeOverrides.NONE,
                         "people"));
     }
 
@@ -75,7 +75,7 @@ class ItemFileTest {
         try (JsonGenerator json = JsonWriter.to(text)) {
             JsonWriter.write(item.change().attributes().attributes(), json);
         } catch (BadRecordException e) {
-            return e.place().line() + ":" + e.place().column() + ": " + e.getMessage();
+            return e.position().line() + ":" + e.position().column() + ": " + e.getMessage();
         }
         return text.toString(UTF_8);
     }
@@ -300,7 +300,7 @@ class ItemFileTest {
         try (RecordReader reader =
                 new ItemFile(file, new ItemFile.Options(null, null, table))
                         .open(notes::add, bytes -> {})) {
-            again.append(new String(reader.heading(), ISO_8859_1)).append('\n');
+            again.append(new String(reader.header(), ISO_8859_1)).append('\n');
             for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
                 again.append(new String(next.text(), ISO_8859_1)).append('\n');
             }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.text.Window;
+import dev.stator.interchange.text.LookaheadBuffer;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class JsonLinesReaderTest {
     private static final Item ONE = Item.of(Map.of("id", new AttributeValue.S("1")));
 
-    private static final PlainTypes TYPES = new PlainTypes(Set.of("text"), Set.of("number"));
+    private static final TypeOverrides TYPES = new TypeOverrides(Set.of("text"), Set.of("number"));
 
     private static List<ItemRecord> read(String text) throws IOException {
         List<ItemRecord> records = new ArrayList<>();
@@ -44,8 +44,8 @@ class JsonLinesReaderTest {
     void linesAreRecordsAndBlankOnesAreNothing() throws Exception {
         List<ItemRecord> records = read("{\"id\":\"1\"}\r\n\n  \t\n  {\"id\":\"1\"}");
         assertThat(records).hasSize(2);
-        assertThat(records.getFirst().place()).hasToString("f:1:1");
-        assertThat(records.getLast().place()).hasToString("f:4:3");
+        assertThat(records.getFirst().position()).hasToString("f:1:1");
+        assertThat(records.getLast().position()).hasToString("f:4:3");
         assertThat(records.getLast().change()).isEqualTo(new Change.Put(ONE));
     }
 
@@ -60,7 +60,7 @@ class JsonLinesReaderTest {
 
     @Test
     void aLineBeyondTheLimitIsRefusedAlone() throws Exception {
-        String text = "x".repeat(Window.RECORD_BYTES_MAX);
+        String text = "x".repeat(LookaheadBuffer.RECORD_BYTES_MAX);
         List<ItemRecord> records = read("{\"id\":\"" + text + "\"}\n{\"id\":\"1\"}\n");
         assertThatThrownBy(() -> records.getFirst().change()).hasMessageContaining("16 MB");
         assertThat(records.getLast().change()).isEqualTo(new Change.Put(ONE));
@@ -126,7 +126,7 @@ class JsonLinesReaderTest {
         ItemRecord record = read(line).getFirst();
         assertThatThrownBy(record::change)
                 .isInstanceOfSatisfying(
-                        BadRecordException.class, e -> assertThat(e.place()).hasToString(place))
+                        BadRecordException.class, e -> assertThat(e.position()).hasToString(place))
                 .hasMessageContaining(reason);
     }
 }

@@ -45,7 +45,7 @@ class OperatorCallJsonTest {
     private static <A> String rewritten(OperatorCall<A> call, String answer) {
         return OperatorCallJson.writeAnswer(
                         call, OperatorCallJson.readAnswer(call, Json.parse(answer)))
-                .written();
+                .serialize();
     }
 
     @ParameterizedTest

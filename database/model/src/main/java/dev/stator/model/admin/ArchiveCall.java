@@ -11,7 +11,7 @@ import java.util.Optional;
 /** The calls about the archive and its losses. */
 public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     /** The count of wanted bases stops here. */
-    int WANTED_BASES_MAX = 10_000;
+    int WANTED_FULL_COPIES_MAX = 10_000;
 
     /**
      * @param checkObjects whether the archivist is to check all objects now

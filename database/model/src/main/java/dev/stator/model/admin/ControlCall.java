@@ -107,7 +107,7 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
         }
 
         /** Events are stored and sent as text only, and the game day looks for this one. */
-        public static String ofNodeAway(String name) {
+        public static String ofNodeDown(String name) {
             return "node '" + name + "' is down";
         }
 

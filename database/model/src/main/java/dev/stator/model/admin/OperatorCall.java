@@ -15,7 +15,7 @@ public sealed interface OperatorCall<A>
                 GroupCall,
                 RegionCall,
                 ScrubCall,
-                WatchCall,
+                MonitorCall,
                 CapacityCall,
                 ArchiveCall,
                 JobCall,

@@ -17,9 +17,9 @@ import java.util.SequencedMap;
  */
 public record ConsumedCapacity(
         String tableName,
-        Capacity table,
-        SequencedMap<String, Capacity> localIndexes,
-        SequencedMap<String, Capacity> globalIndexes,
+        ReadWriteUnits table,
+        SequencedMap<String, ReadWriteUnits> localIndexes,
+        SequencedMap<String, ReadWriteUnits> globalIndexes,
         SequencedMap<String, Long> vectorWriteBytes) {
     public ConsumedCapacity {
         localIndexes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(localIndexes));
@@ -29,10 +29,10 @@ public record ConsumedCapacity(
     }
 
     public static ConsumedCapacity none(String tableName) {
-        return ofTable(tableName, Capacity.NONE);
+        return ofTable(tableName, ReadWriteUnits.NONE);
     }
 
-    public static ConsumedCapacity ofTable(String tableName, Capacity table) {
+    public static ConsumedCapacity ofTable(String tableName, ReadWriteUnits table) {
         return new ConsumedCapacity(
                 tableName,
                 table,
@@ -42,28 +42,28 @@ public record ConsumedCapacity(
     }
 
     /** Over the table and all indexes. */
-    public Capacity total() {
-        Capacity total = table;
-        for (Capacity index : localIndexes.values()) {
+    public ReadWriteUnits total() {
+        ReadWriteUnits total = table;
+        for (ReadWriteUnits index : localIndexes.values()) {
             total = total.plus(index);
         }
-        for (Capacity index : globalIndexes.values()) {
+        for (ReadWriteUnits index : globalIndexes.values()) {
             total = total.plus(index);
         }
         return total;
     }
 
-    public ConsumedCapacity plusTable(Capacity more) {
+    public ConsumedCapacity plusTable(ReadWriteUnits more) {
         return new ConsumedCapacity(
                 tableName, table.plus(more), localIndexes, globalIndexes, vectorWriteBytes);
     }
 
-    public ConsumedCapacity plusLocalIndex(String name, Capacity more) {
+    public ConsumedCapacity plusLocalIndex(String name, ReadWriteUnits more) {
         return new ConsumedCapacity(
                 tableName, table, added(localIndexes, name, more), globalIndexes, vectorWriteBytes);
     }
 
-    public ConsumedCapacity plusGlobalIndex(String name, Capacity more) {
+    public ConsumedCapacity plusGlobalIndex(String name, ReadWriteUnits more) {
         return new ConsumedCapacity(
                 tableName, table, localIndexes, added(globalIndexes, name, more), vectorWriteBytes);
     }
@@ -89,10 +89,10 @@ public record ConsumedCapacity(
         return sum;
     }
 
-    private static SequencedMap<String, Capacity> added(
-            SequencedMap<String, Capacity> indexes, String name, Capacity more) {
-        SequencedMap<String, Capacity> sum = new LinkedHashMap<>(indexes);
-        sum.merge(name, more, Capacity::plus);
+    private static SequencedMap<String, ReadWriteUnits> added(
+            SequencedMap<String, ReadWriteUnits> indexes, String name, ReadWriteUnits more) {
+        SequencedMap<String, ReadWriteUnits> sum = new LinkedHashMap<>(indexes);
+        sum.merge(name, more, ReadWriteUnits::plus);
         return sum;
     }
 }

@@ -8,7 +8,7 @@ import dev.stator.model.Item;
  * An item as {@link ItemCodec} writes it. Most items that are read are answered as they are: their
  * texts go from here to the answer, and never become strings.
  */
-public final class EncodedItem implements Item.Form {
+public final class EncodedItem implements Item.LazyForm {
     private final byte[] array;
     private final int from;
     private final int to;

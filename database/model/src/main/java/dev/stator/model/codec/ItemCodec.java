@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * <pre>
  * encoded := version(1 byte) item
  * item    := count { name value }        names and strings: varint length, UTF-8
- * value   := tag(1 byte) payload         see {@link Tag}
+ * value   := tag(1 byte) payload         see {@link ValueTag}
  * </pre>
  */
 public final class ItemCodec {
@@ -144,42 +144,43 @@ public final class ItemCodec {
     public static void write(BinaryWriter writer, AttributeValue value) {
         switch (value) {
             case AttributeValue.S(String text) -> {
-                writer.writeByte(Tag.STRING);
+                writer.writeByte(ValueTag.STRING);
                 writer.writeString(text);
             }
             case AttributeValue.N(DecimalNumber number) -> NumberCodec.write(writer, number);
             case AttributeValue.B(Bytes bytes) -> {
-                writer.writeByte(Tag.BINARY);
+                writer.writeByte(ValueTag.BINARY);
                 writer.writeBytes(bytes);
             }
-            case AttributeValue.Bool(boolean bool) -> writer.writeByte(bool ? Tag.TRUE : Tag.FALSE);
-            case AttributeValue.Null ignored -> writer.writeByte(Tag.NULL);
+            case AttributeValue.Bool(boolean bool) ->
+                    writer.writeByte(bool ? ValueTag.TRUE : ValueTag.FALSE);
+            case AttributeValue.Null ignored -> writer.writeByte(ValueTag.NULL);
             case AttributeValue.StringSet(SequencedSet<String> members) -> {
-                writeHead(writer, Tag.STRING_SET, members.size());
+                writeHead(writer, ValueTag.STRING_SET, members.size());
                 members.forEach(writer::writeString);
             }
             case AttributeValue.NumberSet(SequencedSet<DecimalNumber> members) -> {
-                writeHead(writer, Tag.NUMBER_SET, members.size());
+                writeHead(writer, ValueTag.NUMBER_SET, members.size());
                 members.forEach(member -> NumberCodec.write(writer, member));
             }
             case AttributeValue.BinarySet(SequencedSet<Bytes> members) -> {
-                writeHead(writer, Tag.BINARY_SET, members.size());
+                writeHead(writer, ValueTag.BINARY_SET, members.size());
                 members.forEach(writer::writeBytes);
             }
             case AttributeValue.L(NumberList numbers) -> {
-                writeHead(writer, Tag.LIST, numbers.size());
+                writeHead(writer, ValueTag.LIST, numbers.size());
                 for (int i = 0; i < numbers.size(); i++) {
                     NumberCodec.write(writer, numbers.unscaled(i), numbers.scale(i));
                 }
             }
             case AttributeValue.L(List<AttributeValue> elements) -> {
-                writeHead(writer, Tag.LIST, elements.size());
+                writeHead(writer, ValueTag.LIST, elements.size());
                 for (AttributeValue element : elements) {
                     write(writer, element);
                 }
             }
             case AttributeValue.M(SequencedMap<String, AttributeValue> entries) -> {
-                writer.writeByte(Tag.MAP);
+                writer.writeByte(ValueTag.MAP);
                 writeEntries(writer, entries);
             }
         }
@@ -212,18 +213,18 @@ public final class ItemCodec {
 
     private static AttributeValue readAfterTag(BinaryReader reader, int tag, int depth) {
         return switch (tag) {
-            case Tag.STRING -> new AttributeValue.S(reader.readString());
-            case Tag.INTEGER, Tag.DECIMAL, Tag.BIG_DECIMAL ->
+            case ValueTag.STRING -> new AttributeValue.S(reader.readString());
+            case ValueTag.INTEGER, ValueTag.DECIMAL, ValueTag.BIG_DECIMAL ->
                     new AttributeValue.N(NumberCodec.readAfterTag(reader, tag));
-            case Tag.BINARY -> new AttributeValue.B(reader.readBytes());
-            case Tag.FALSE -> new AttributeValue.Bool(false);
-            case Tag.TRUE -> new AttributeValue.Bool(true);
-            case Tag.NULL -> AttributeValue.Null.INSTANCE;
-            case Tag.STRING_SET -> readStringSet(reader);
-            case Tag.NUMBER_SET -> readNumberSet(reader);
-            case Tag.BINARY_SET -> readBinarySet(reader);
-            case Tag.LIST -> readList(reader, depth + 1);
-            case Tag.MAP -> readEntries(reader, depth + 1).toMap();
+            case ValueTag.BINARY -> new AttributeValue.B(reader.readBytes());
+            case ValueTag.FALSE -> new AttributeValue.Bool(false);
+            case ValueTag.TRUE -> new AttributeValue.Bool(true);
+            case ValueTag.NULL -> AttributeValue.Null.INSTANCE;
+            case ValueTag.STRING_SET -> readStringSet(reader);
+            case ValueTag.NUMBER_SET -> readNumberSet(reader);
+            case ValueTag.BINARY_SET -> readBinarySet(reader);
+            case ValueTag.LIST -> readList(reader, depth + 1);
+            case ValueTag.MAP -> readEntries(reader, depth + 1).toMap();
             default -> throw new MalformedEncodingException("unknown tag of a value: " + tag);
         };
     }
@@ -283,7 +284,7 @@ public final class ItemCodec {
         for (int i = 0; i < count; i++) {
             String name = reader.readString();
             int tag = reader.readByte();
-            if (tag == Tag.STRING) {
+            if (tag == ValueTag.STRING) {
                 int length = reader.readCount(1);
                 visitor.text(name, reader.unsafeArray(), reader.skip(length), length);
             } else {
@@ -310,19 +311,19 @@ public final class ItemCodec {
         }
         int tag = reader.readByte();
         switch (tag) {
-            case Tag.STRING, Tag.BINARY -> reader.skip(reader.readCount(1));
-            case Tag.FALSE, Tag.TRUE, Tag.NULL -> {}
-            case Tag.STRING_SET, Tag.BINARY_SET -> {
+            case ValueTag.STRING, ValueTag.BINARY -> reader.skip(reader.readCount(1));
+            case ValueTag.FALSE, ValueTag.TRUE, ValueTag.NULL -> {}
+            case ValueTag.STRING_SET, ValueTag.BINARY_SET -> {
                 for (int left = reader.readCount(1); left > 0; left--) {
                     reader.skip(reader.readCount(1));
                 }
             }
-            case Tag.NUMBER_SET, Tag.LIST -> {
+            case ValueTag.NUMBER_SET, ValueTag.LIST -> {
                 for (int left = reader.readCount(1); left > 0; left--) {
                     skipValue(reader, depth + 1);
                 }
             }
-            case Tag.MAP -> skipEntries(reader, depth + 1);
+            case ValueTag.MAP -> skipEntries(reader, depth + 1);
             default -> NumberCodec.skipAfterTag(reader, tag);
         }
     }

@@ -25,16 +25,16 @@ final class NumberCodec {
             write(writer, scale == 0 ? value.longValue() : number.unscaledLong(), scale);
             return;
         }
-        writer.writeByte(Tag.BIG_DECIMAL);
+        writer.writeByte(ValueTag.BIG_DECIMAL);
         writer.writeZigzag(scale);
         writer.writeBytes(value.unscaledValue().toByteArray());
     }
 
     static void write(BinaryWriter writer, long unscaled, int scale) {
         if (scale == 0) {
-            writer.writeByte(Tag.INTEGER);
+            writer.writeByte(ValueTag.INTEGER);
         } else {
-            writer.writeByte(Tag.DECIMAL);
+            writer.writeByte(ValueTag.DECIMAL);
             writer.writeZigzag(scale);
         }
         writer.writeZigzag(unscaled);
@@ -50,11 +50,11 @@ final class NumberCodec {
         NumberList.Builder numbers = null;
         for (int i = 0; i < count; i++) {
             int tag = ahead.readByte();
-            if (tag != Tag.INTEGER && tag != Tag.DECIMAL) {
+            if (tag != ValueTag.INTEGER && tag != ValueTag.DECIMAL) {
                 return null;
             }
             numbers = numbers == null ? new NumberList.Builder(count) : numbers;
-            int scale = tag == Tag.INTEGER ? 0 : ahead.readZigzag32();
+            int scale = tag == ValueTag.INTEGER ? 0 : ahead.readZigzag32();
             if (!numbers.tryAdd(ahead.readZigzag(), scale)) {
                 return null;
             }
@@ -69,12 +69,12 @@ final class NumberCodec {
 
     static DecimalNumber readAfterTag(BinaryReader reader, int tag) {
         return switch (tag) {
-            case Tag.INTEGER -> DecimalNumber.of(reader.readZigzag());
-            case Tag.DECIMAL -> {
+            case ValueTag.INTEGER -> DecimalNumber.of(reader.readZigzag());
+            case ValueTag.DECIMAL -> {
                 int scale = readScale(reader);
                 yield number(BigDecimal.valueOf(reader.readZigzag(), scale));
             }
-            case Tag.BIG_DECIMAL -> {
+            case ValueTag.BIG_DECIMAL -> {
                 int scale = readScale(reader);
                 yield number(new BigDecimal(readUnscaled(reader), scale));
             }
@@ -85,12 +85,12 @@ final class NumberCodec {
     /** Passes over a number, or refuses the tag. */
     static void skipAfterTag(BinaryReader reader, int tag) {
         switch (tag) {
-            case Tag.INTEGER -> reader.readVarint();
-            case Tag.DECIMAL -> {
+            case ValueTag.INTEGER -> reader.readVarint();
+            case ValueTag.DECIMAL -> {
                 reader.readVarint();
                 reader.readVarint();
             }
-            case Tag.BIG_DECIMAL -> {
+            case ValueTag.BIG_DECIMAL -> {
                 reader.readVarint();
                 reader.skip(reader.readCount(1));
             }

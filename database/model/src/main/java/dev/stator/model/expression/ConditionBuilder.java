@@ -16,27 +16,28 @@ public final class ConditionBuilder {
     private static final int MAX_OPERATORS = 300;
     private static final int MAX_IN_OPERANDS = 100;
 
-    private final Problems problems;
+    private final ExpressionErrors problems;
     private final ConditionFunctions functions;
-    private final int operatorsTold;
+    private final int reportedOperatorsMax;
     private int operators;
 
-    ConditionBuilder(Problems problems) {
+    ConditionBuilder(ExpressionErrors problems) {
         this(problems, Integer.MAX_VALUE);
     }
 
     /**
-     * @param operatorsTold a refusal for their number tells no more than that
+     * @param reportedOperatorsMax a refusal for their number tells no more than that
      */
-    private ConditionBuilder(Problems problems, int operatorsTold) {
+    private ConditionBuilder(ExpressionErrors problems, int reportedOperatorsMax) {
         this.problems = problems;
-        this.operatorsTold = operatorsTold;
+        this.reportedOperatorsMax = reportedOperatorsMax;
         functions = new ConditionFunctions(problems);
     }
 
     /** For the condition of a statement, where messages do not say which expression is meant. */
     public static ConditionBuilder forStatement() {
-        return new ConditionBuilder(new Problems(ExpressionKind.STATEMENT), MAX_OPERATORS + 1);
+        return new ConditionBuilder(
+                new ExpressionErrors(ExpressionKind.STATEMENT), MAX_OPERATORS + 1);
     }
 
     /** Whether there is a function of that name. */
@@ -45,7 +46,7 @@ public final class ConditionBuilder {
     }
 
     /** Whether a function gives a value, and not a condition. */
-    public static boolean givesValue(String function) {
+    public static boolean returnsValue(String function) {
         return function.equals(ConditionFunctions.SIZE);
     }
 
@@ -59,12 +60,12 @@ public final class ConditionBuilder {
         if (operators > MAX_OPERATORS) {
             throw problems.refusal(
                     "The expression contains too many operators; operator count: "
-                            + Math.min(operators, operatorsTold));
+                            + Math.min(operators, reportedOperatorsMax));
         }
     }
 
     /** One more operator; AND, OR and NOT count as well. */
-    public void count() {
+    public void countOperator() {
         operators++;
     }
 
@@ -75,7 +76,7 @@ public final class ConditionBuilder {
             requireOrder(symbol, right);
         }
         requireDistinct(symbol, left, right);
-        count();
+        countOperator();
         return new Condition.Comparison(comparator, left, right);
     }
 
@@ -89,7 +90,7 @@ public final class ConditionBuilder {
                 && high instanceof Operand.Constant(AttributeValue highest)) {
             checkBounds(lowest, highest);
         }
-        count();
+        countOperator();
         return new Condition.Between(value, low, high);
     }
 
@@ -98,11 +99,11 @@ public final class ConditionBuilder {
             requireDistinct("IN", value, candidate);
         }
         if (candidates.size() > MAX_IN_OPERANDS) {
-            problems.meaning(
+            problems.addSemanticError(
                     "The IN operator is provided with too many operands; number of operands: "
                             + candidates.size());
         }
-        count();
+        countOperator();
         return new Condition.In(value, candidates);
     }
 
@@ -118,7 +119,7 @@ public final class ConditionBuilder {
 
     /** A size where AND, OR or NOT needs a condition. */
     public Condition sizeAsCondition(String operator) {
-        problems.meaning(OperandTypes.wrongType(operator, "N"));
+        problems.addSemanticError(OperandTypes.wrongType(operator, "N"));
         return new Condition.And(List.of());
     }
 
@@ -130,7 +131,7 @@ public final class ConditionBuilder {
             problem = "upper bound to be greater than or equal to lower bound";
         }
         if (problem != null) {
-            problems.meaning(
+            problems.addSemanticError(
                     "The BETWEEN operator requires "
                             + problem
                             + "; lower bound operand: AttributeValue: "
@@ -143,17 +144,17 @@ public final class ConditionBuilder {
     private void requireOrder(String operator, Operand operand) {
         if (operand instanceof Operand.Constant(AttributeValue value)
                 && !ValueOrder.isOrdered(value)) {
-            problems.meaning(wrongType(operator, value.typeName()));
+            problems.addSemanticError(wrongType(operator, value.typeName()));
         }
         if (operand instanceof Operand.Truth) {
-            problems.meaning(wrongType(operator, "BOOL"));
+            problems.addSemanticError(wrongType(operator, "BOOL"));
         }
     }
 
     /** A path is never compared with itself; constants and sizes may be. */
     private void requireDistinct(String operator, Operand first, Operand other) {
         if (first instanceof Operand.Path(DocumentPath path) && first.equals(other)) {
-            problems.meaning(notDistinct(operator, path));
+            problems.addSemanticError(notDistinct(operator, path));
         }
     }
 }

@@ -56,25 +56,25 @@ final class ConditionFunctions {
 
     private static final Operand NO_OPERAND = new Operand.Constant(AttributeValue.Null.INSTANCE);
 
-    private final Problems problems;
+    private final ExpressionErrors problems;
 
-    ConditionFunctions(Problems problems) {
+    ConditionFunctions(ExpressionErrors problems) {
         this.problems = problems;
     }
 
     Operand size(List<Operand> operands) {
         if (operands.size() != 1) {
-            problems.meaning(wrongNumber(SIZE, operands.size()));
+            problems.addSemanticError(wrongNumber(SIZE, operands.size()));
             return NO_OPERAND;
         }
         Operand of = operands.getFirst();
         if (of instanceof Operand.Truth) {
-            problems.meaning(wrongType(SIZE, "BOOL"));
+            problems.addSemanticError(wrongType(SIZE, "BOOL"));
         } else if (of instanceof Operand.Size) {
-            problems.meaning(wrongType(SIZE, "N"));
+            problems.addSemanticError(wrongType(SIZE, "N"));
         } else if (of instanceof Operand.Constant(AttributeValue value)
                 && !OperandTypes.hasSize(value)) {
-            problems.meaning(wrongType(SIZE, value.typeName()));
+            problems.addSemanticError(wrongType(SIZE, value.typeName()));
         }
         return new Operand.Size(of);
     }
@@ -84,7 +84,7 @@ final class ConditionFunctions {
         boolean isUnary =
                 function.equals(ATTRIBUTE_EXISTS) || function.equals(ATTRIBUTE_NOT_EXISTS);
         if (operands.size() != (isUnary ? 1 : 2)) {
-            problems.meaning(wrongNumber(function, operands.size()));
+            problems.addSemanticError(wrongNumber(function, operands.size()));
             return NO_CONDITION;
         }
         Operand first = operands.getFirst();
@@ -93,7 +93,7 @@ final class ConditionFunctions {
         }
         Operand second = operands.getLast();
         if (first instanceof Operand.Path(DocumentPath path) && first.equals(second)) {
-            problems.meaning(notDistinct(function, path));
+            problems.addSemanticError(notDistinct(function, path));
         }
         return switch (function) {
             case ATTRIBUTE_TYPE -> attributeType(first, second);
@@ -104,7 +104,7 @@ final class ConditionFunctions {
 
     private Condition existence(String function, Operand operand) {
         if (!(operand instanceof Operand.Path(DocumentPath path))) {
-            problems.meaning(needsPath(function));
+            problems.addSemanticError(needsPath(function));
             return NO_CONDITION;
         }
         return function.equals(ATTRIBUTE_EXISTS)
@@ -121,11 +121,11 @@ final class ConditionFunctions {
                         case Operand.Truth ignored -> "BOOL";
                         case Operand.Path ignored -> ANY_TYPE;
                     };
-            problems.meaning(wrongType(ATTRIBUTE_TYPE, actual));
+            problems.addSemanticError(wrongType(ATTRIBUTE_TYPE, actual));
             return NO_CONDITION;
         }
         if (!TYPE_NAMES.contains(typeName)) {
-            problems.meaning(
+            problems.addSemanticError(
                     "Invalid attribute type name found; type: "
                             + typeName
                             + ", valid types: {"
@@ -144,11 +144,11 @@ final class ConditionFunctions {
     private void requireText(Operand operand) {
         switch (operand) {
             case Operand.Path ignored -> {}
-            case Operand.Size ignored -> problems.meaning(wrongType(BEGINS_WITH, "N"));
-            case Operand.Truth ignored -> problems.meaning(wrongType(BEGINS_WITH, "BOOL"));
+            case Operand.Size ignored -> problems.addSemanticError(wrongType(BEGINS_WITH, "N"));
+            case Operand.Truth ignored -> problems.addSemanticError(wrongType(BEGINS_WITH, "BOOL"));
             case Operand.Constant(AttributeValue value) -> {
                 if (!(value instanceof AttributeValue.S || value instanceof AttributeValue.B)) {
-                    problems.meaning(wrongType(BEGINS_WITH, value.typeName()));
+                    problems.addSemanticError(wrongType(BEGINS_WITH, value.typeName()));
                 }
             }
         }

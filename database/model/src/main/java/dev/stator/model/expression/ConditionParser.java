@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConditionParser {
     private final ExpressionReader reader;
-    private final Problems problems;
+    private final ExpressionErrors problems;
     private final ConditionBuilder operators;
 
     private ConditionParser(ExpressionReader reader) {
@@ -51,18 +51,18 @@ final class ConditionParser {
      * @param function the name, if this is a call
      * @param position where the term begins
      */
-    private record Term(
+    private record Subexpression(
             @Nullable Operand operand,
             @Nullable Condition condition,
             @Nullable String function,
             int position,
             boolean isParenthesised) {
-        static Term of(Operand operand, int position) {
-            return new Term(operand, null, null, position, false);
+        static Subexpression of(Operand operand, int position) {
+            return new Subexpression(operand, null, null, position, false);
         }
 
-        static Term of(Condition condition, int position) {
-            return new Term(null, condition, null, position, false);
+        static Subexpression of(Condition condition, int position) {
+            return new Subexpression(null, condition, null, position, false);
         }
 
         /** True if an operator may follow that needs an operand to its left. */
@@ -70,35 +70,35 @@ final class ConditionParser {
             return operand != null || function != null;
         }
 
-        Term parenthesised() {
-            return new Term(operand, condition, function, position, true);
+        Subexpression parenthesised() {
+            return new Subexpression(operand, condition, function, position, true);
         }
     }
 
-    private Condition condition(Term term) {
+    private Condition condition(Subexpression term) {
         if (term.condition() != null) {
             return term.condition();
         }
         if (term.function() == null) {
             throw reader.syntaxError();
         }
-        problems.usage(term.position(), misplacedFunction(term.function()));
+        problems.addUsageError(term.position(), misplacedFunction(term.function()));
         return new Condition.And(List.of());
     }
 
-    private Operand operand(Term term) {
+    private Operand operand(Subexpression term) {
         if (term.operand() != null) {
             return term.operand();
         }
         if (term.function() == null) {
             throw reader.syntaxError();
         }
-        problems.usage(term.position(), misplacedFunction(term.function()));
+        problems.addUsageError(term.position(), misplacedFunction(term.function()));
         return new Operand.Constant(AttributeValue.Null.INSTANCE);
     }
 
-    private Term or() {
-        Term first = and();
+    private Subexpression or() {
+        Subexpression first = and();
         if (reader.peek() != TokenKind.OR) {
             return first;
         }
@@ -106,13 +106,13 @@ final class ConditionParser {
         terms.add(condition(first));
         while (reader.skipIf(TokenKind.OR)) {
             terms.add(condition(and()));
-            operators.count();
+            operators.countOperator();
         }
-        return Term.of(new Condition.Or(terms), first.position());
+        return Subexpression.of(new Condition.Or(terms), first.position());
     }
 
-    private Term and() {
-        Term first = not();
+    private Subexpression and() {
+        Subexpression first = not();
         if (reader.peek() != TokenKind.AND) {
             return first;
         }
@@ -120,31 +120,31 @@ final class ConditionParser {
         terms.add(condition(first));
         while (reader.skipIf(TokenKind.AND)) {
             terms.add(condition(not()));
-            operators.count();
+            operators.countOperator();
         }
-        return Term.of(new Condition.And(terms), first.position());
+        return Subexpression.of(new Condition.And(terms), first.position());
     }
 
-    private Term not() {
+    private Subexpression not() {
         int position = reader.position();
         int negations = 0;
         while (reader.skipIf(TokenKind.NOT)) {
             negations++;
         }
-        Term term = predicate();
+        Subexpression term = predicate();
         if (negations == 0) {
             return term;
         }
         Condition condition = condition(term);
         for (int i = 0; i < negations; i++) {
-            operators.count();
+            operators.countOperator();
             condition = new Condition.Not(condition);
         }
-        return Term.of(condition, position);
+        return Subexpression.of(condition, position);
     }
 
-    private Term predicate() {
-        Term left = reader.peek() == TokenKind.LEFT_PARENTHESIS ? group() : operandTerm();
+    private Subexpression predicate() {
+        Subexpression left = reader.peek() == TokenKind.LEFT_PARENTHESIS ? group() : operandTerm();
         if (!left.mayBeOperand()) {
             return left;
         }
@@ -161,9 +161,9 @@ final class ConditionParser {
         };
     }
 
-    private Term group() {
+    private Subexpression group() {
         reader.open();
-        Term content = or();
+        Subexpression content = or();
         reader.close();
         if (content.condition() == null && content.function() == null && !operandMayEnd()) {
             throw reader.syntaxError();
@@ -180,30 +180,30 @@ final class ConditionParser {
         };
     }
 
-    private Term parenthesised(Term content) {
+    private Subexpression parenthesised(Subexpression content) {
         if (content.isParenthesised()) {
             throw problems.redundantParentheses();
         }
         return content.parenthesised();
     }
 
-    private Term comparison(Comparator comparator, Term leftTerm) {
+    private Subexpression comparison(Comparator comparator, Subexpression leftTerm) {
         reader.skip();
         Operand left = operand(leftTerm);
         Operand right = operand(operandTerm());
-        return Term.of(operators.comparison(comparator, left, right), leftTerm.position());
+        return Subexpression.of(operators.comparison(comparator, left, right), leftTerm.position());
     }
 
-    private Term between(Term valueTerm) {
+    private Subexpression between(Subexpression valueTerm) {
         reader.skip();
         Operand value = operand(valueTerm);
         Operand low = operand(operandTerm());
         reader.expect(TokenKind.AND);
         Operand high = operand(operandTerm());
-        return Term.of(operators.between(value, low, high), valueTerm.position());
+        return Subexpression.of(operators.between(value, low, high), valueTerm.position());
     }
 
-    private Term in(Term valueTerm) {
+    private Subexpression in(Subexpression valueTerm) {
         reader.skip();
         Operand value = operand(valueTerm);
         reader.expect(TokenKind.LEFT_PARENTHESIS);
@@ -212,51 +212,55 @@ final class ConditionParser {
             candidates.add(operand(operandTerm()));
         } while (reader.skipIf(TokenKind.COMMA));
         reader.expect(TokenKind.RIGHT_PARENTHESIS);
-        return Term.of(operators.in(value, candidates), valueTerm.position());
+        return Subexpression.of(operators.in(value, candidates), valueTerm.position());
     }
 
-    private Term operandTerm() {
+    private Subexpression operandTerm() {
         int position = reader.position();
         if (reader.peek() == TokenKind.LEFT_PARENTHESIS) {
             reader.open();
-            Term content = operandTerm();
+            Subexpression content = operandTerm();
             reader.close();
             return parenthesised(content);
         }
         if (reader.peek() == TokenKind.VALUE_REFERENCE) {
-            return Term.of(new Operand.Constant(reader.value()), position);
+            return Subexpression.of(new Operand.Constant(reader.value()), position);
         }
-        return reader.isCall() ? call() : Term.of(new Operand.Path(reader.path()), position);
+        return reader.isCall()
+                ? call()
+                : Subexpression.of(new Operand.Path(reader.path()), position);
     }
 
-    private Term call() {
+    private Subexpression call() {
         int position = reader.position();
         String function = reader.openCall();
         boolean isKnown = ConditionFunctions.isKnown(function);
         if (!isKnown) {
-            problems.usage(position, ConditionFunctions.unknown(function));
+            problems.addUsageError(position, ConditionFunctions.unknown(function));
         }
         List<Operand> operands = new ArrayList<>(2);
         do {
             operands.add(operand(operandTerm()));
         } while (reader.skipIf(TokenKind.COMMA));
         reader.closeCall();
-        Term term = isKnown ? known(function, operands, position) : unknown(function, position);
-        this.operators.count();
+        Subexpression term =
+                isKnown ? known(function, operands, position) : unknown(function, position);
+        this.operators.countOperator();
         return term;
     }
 
-    private Term known(String function, List<Operand> operands, int position) {
+    private Subexpression known(String function, List<Operand> operands, int position) {
         if (function.equals(ConditionFunctions.SIZE)) {
             Operand size = this.operators.size(operands);
-            return new Term(size, null, function, position, false);
+            return new Subexpression(size, null, function, position, false);
         }
-        return new Term(null, this.operators.test(function, operands), function, position, false);
+        return new Subexpression(
+                null, this.operators.test(function, operands), function, position, false);
     }
 
     /** Stands in for whatever is needed: the name alone is the problem. */
-    private static Term unknown(String function, int position) {
-        return new Term(
+    private static Subexpression unknown(String function, int position) {
+        return new Subexpression(
                 new Operand.Constant(AttributeValue.Null.INSTANCE),
                 new Condition.And(List.of()),
                 function,

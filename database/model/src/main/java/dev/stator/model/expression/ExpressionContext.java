@@ -38,7 +38,7 @@ public final class ExpressionContext {
     private final Map<String, AttributeValue> values;
     private final Set<String> unusedNames;
     private final Set<String> unusedValues;
-    private boolean tellsSizes;
+    private boolean reportsSizes;
     private long repeatedBytes;
 
     private ExpressionContext(Map<String, String> names, Map<String, AttributeValue> values) {
@@ -142,13 +142,13 @@ public final class ExpressionContext {
      * Has the refusal of a condition or filter that is too long tell its size, as the service does
      * in scans and transactions only.
      */
-    public ExpressionContext tellingSizes() {
-        tellsSizes = true;
+    public ExpressionContext reportingSizes() {
+        reportsSizes = true;
         return this;
     }
 
-    boolean tellsSizeOf(ExpressionKind kind) {
-        return tellsSizes && (kind == ExpressionKind.CONDITION || kind == ExpressionKind.FILTER);
+    boolean reportsSizeOf(ExpressionKind kind) {
+        return reportsSizes && (kind == ExpressionKind.CONDITION || kind == ExpressionKind.FILTER);
     }
 
     /** The attribute name behind {@code #placeholder}, or null if it is not defined. */

@@ -30,7 +30,7 @@ final class ExpressionReader {
 
     private static final DocumentPath NO_PATH = DocumentPath.of("");
 
-    private final Problems problems;
+    private final ExpressionErrors problems;
     private final ExpressionContext context;
     private final Tokens tokens;
     private int at;
@@ -41,7 +41,7 @@ final class ExpressionReader {
      * @throws ApiException (validation) if the expression is empty or too long
      */
     ExpressionReader(ExpressionKind kind, String expression, ExpressionContext context) {
-        this.problems = new Problems(kind);
+        this.problems = new ExpressionErrors(kind);
         this.context = context;
         if (expression.isEmpty()) {
             throw problems.refusal("The expression can not be empty;");
@@ -50,12 +50,12 @@ final class ExpressionReader {
         if (bytes > MAX_EXPRESSION_BYTES) {
             throw problems.refusal(
                     "Expression size has exceeded the maximum allowed size;"
-                            + (context.tellsSizeOf(kind) ? " expression size: " + bytes : ""));
+                            + (context.reportsSizeOf(kind) ? " expression size: " + bytes : ""));
         }
         tokens = Tokens.of(expression);
     }
 
-    Problems problems() {
+    ExpressionErrors problems() {
         return problems;
     }
 
@@ -149,7 +149,7 @@ final class ExpressionReader {
         if (value != null) {
             return value;
         }
-        problems.meaning(
+        problems.addSemanticError(
                 "An expression attribute value used in expression is not defined; attribute value: "
                         + placeholder);
         return AttributeValue.Null.INSTANCE;
@@ -176,12 +176,12 @@ final class ExpressionReader {
             String attribute, List<Element> elements, @Nullable String undefined) {
         int depth = 1 + elements.size();
         if (depth > MAX_PATH_DEPTH) {
-            problems.meaning(
+            problems.addSemanticError(
                     "The document path has too many nesting levels; nesting levels: " + depth);
             return NO_PATH;
         }
         if (undefined != null) {
-            problems.meaning(
+            problems.addSemanticError(
                     "An expression attribute name used in the document path is not defined;"
                             + " attribute name: "
                             + undefined);
@@ -200,7 +200,7 @@ final class ExpressionReader {
         expect(TokenKind.RIGHT_BRACKET);
         long index = digits.length() > 10 ? Long.MAX_VALUE : Long.parseLong(digits);
         if (index > Integer.MAX_VALUE) {
-            problems.usage(
+            problems.addUsageError(
                     position,
                     "List index is not within the allowable range; index: [" + digits + ']');
             return new Element.Index(0);
@@ -216,7 +216,7 @@ final class ExpressionReader {
             return switch (peek()) {
                 case NAME -> {
                     if (tokens.isReservedWord(at)) {
-                        problems.usage(
+                        problems.addUsageError(
                                 position(),
                                 "Attribute name is a reserved keyword; reserved keyword: "
                                         + tokens.text(at));

@@ -24,7 +24,7 @@ public final class SearchCondition {
     private static final String NAME = "SearchConditionExpression ";
 
     /** One operator on one attribute. */
-    private record Term(String attribute, String operator, List<AttributeValue> values) {
+    private record AttributeTest(String attribute, String operator, List<AttributeValue> values) {
         long sizeBytes() {
             return Utf8.length(attribute) + values.stream().mapToLong(ItemSize::of).sum();
         }
@@ -37,7 +37,7 @@ public final class SearchCondition {
     /** Selects the entries that have the HASH value and pass the filter. */
     public record Bound(Optional<AttributeValue> hash, Optional<Condition> filter) {}
 
-    private final List<Term> terms = new ArrayList<>();
+    private final List<AttributeTest> terms = new ArrayList<>();
 
     /** The conditions that all must hold. */
     private final List<Condition> conjuncts = new ArrayList<>();
@@ -50,7 +50,7 @@ public final class SearchCondition {
                     "The expression contains too many conditions; number of conditions: %s, maximum: %s"
                             .formatted(terms.size(), TERMS_MAX));
         }
-        if (textBytes + terms.stream().mapToLong(Term::sizeBytes).sum() > BYTES_MAX) {
+        if (textBytes + terms.stream().mapToLong(AttributeTest::sizeBytes).sum() > BYTES_MAX) {
             throw invalid("Expression size has exceeded the maximum allowed size;");
         }
     }
@@ -107,7 +107,7 @@ public final class SearchCondition {
         if (!path.isTopLevel()) {
             throw invalid(NAME + "cannot have conditions on nested attributes");
         }
-        terms.add(new Term(path.attribute(), operator, values));
+        terms.add(new AttributeTest(path.attribute(), operator, values));
     }
 
     private static AttributeValue valueOf(String operator, Operand operand) {
@@ -137,7 +137,8 @@ public final class SearchCondition {
 
     /** Removes the equality on the HASH attribute from the filter, and returns its value. */
     private AttributeValue takeHash(String name, List<Condition> filter) {
-        List<Term> onHash = terms.stream().filter(term -> term.attribute().equals(name)).toList();
+        List<AttributeTest> onHash =
+                terms.stream().filter(term -> term.attribute().equals(name)).toList();
         if (onHash.isEmpty()) {
             throw unfit(
                     terms.isEmpty()
@@ -161,7 +162,7 @@ public final class SearchCondition {
         return onHash.getFirst().values().getFirst();
     }
 
-    private static void check(Term term, VectorSchema index) {
+    private static void check(AttributeTest term, VectorSchema index) {
         String name = term.attribute();
         KeyAttribute defined =
                 index.searchAttributes().stream()

@@ -17,7 +17,7 @@ import java.util.List;
 public final class UpdateBuilder {
     private static final int MAX_OPERATORS = 300;
 
-    private final Problems problems = new Problems(ExpressionKind.STATEMENT);
+    private final ExpressionErrors problems = new ExpressionErrors(ExpressionKind.STATEMENT);
     private final UpdateFunctions functions = new UpdateFunctions(problems);
     private final List<DocumentPath> targets = new ArrayList<>();
     private final List<SetAction> sets = new ArrayList<>();
@@ -49,18 +49,18 @@ public final class UpdateBuilder {
     }
 
     public UpdateOperand plus(UpdateOperand left, UpdateOperand right) {
-        count();
+        countOperator();
         return functions.arithmetic(TokenKind.PLUS, left, right);
     }
 
     public UpdateOperand minus(UpdateOperand left, UpdateOperand right) {
-        count();
+        countOperator();
         return functions.arithmetic(TokenKind.MINUS, left, right);
     }
 
     /** There is no such thing as a sign; the refusal comes with the update. */
     public UpdateOperand signed(String sign, UpdateOperand operand) {
-        problems.meaning(OperandTypes.wrongNumber(sign, 1));
+        problems.addSemanticError(OperandTypes.wrongNumber(sign, 1));
         return operand;
     }
 
@@ -70,14 +70,14 @@ public final class UpdateBuilder {
     }
 
     public UpdateOperand call(String function, List<UpdateOperand> operands) {
-        count();
+        countOperator();
         return functions.call(function, operands);
     }
 
-    private void count() {
+    private void countOperator() {
         operators++;
         if (operators == MAX_OPERATORS + 1) {
-            problems.meaning(
+            problems.addSemanticError(
                     "The expression contains too many operators; operator count: " + operators);
         }
     }

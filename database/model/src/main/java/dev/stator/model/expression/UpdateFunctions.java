@@ -19,9 +19,9 @@ final class UpdateFunctions {
     private static final UpdateOperand NO_OPERAND =
             new UpdateOperand.Constant(AttributeValue.Null.INSTANCE);
 
-    private final Problems problems;
+    private final ExpressionErrors problems;
 
-    UpdateFunctions(Problems problems) {
+    UpdateFunctions(ExpressionErrors problems) {
         this.problems = problems;
     }
 
@@ -33,7 +33,7 @@ final class UpdateFunctions {
         if (isKnown(function)) {
             return;
         }
-        problems.usage(
+        problems.addUsageError(
                 position,
                 ConditionFunctions.isKnown(function)
                         ? "The function is not allowed in an update expression; function: "
@@ -44,13 +44,13 @@ final class UpdateFunctions {
     /** Appending is only allowed as the whole value of SET, not inside of something else. */
     void checkPlacement(UpdateOperand operand, int position) {
         if (operand instanceof UpdateOperand.ListAppend) {
-            problems.usage(position, misplacedFunction(LIST_APPEND));
+            problems.addUsageError(position, misplacedFunction(LIST_APPEND));
         }
     }
 
     UpdateOperand call(String function, List<UpdateOperand> operands) {
         if (operands.size() != 2) {
-            problems.meaning(wrongNumber(function, operands.size()));
+            problems.addSemanticError(wrongNumber(function, operands.size()));
             // A misplaced call is reported as such, whatever its operands are.
             return function.equals(LIST_APPEND)
                     ? new UpdateOperand.ListAppend(NO_OPERAND, NO_OPERAND)
@@ -68,11 +68,11 @@ final class UpdateFunctions {
 
     private UpdateOperand ifNotExists(String function, UpdateOperand first, UpdateOperand second) {
         if (!(first instanceof UpdateOperand.Path(DocumentPath path))) {
-            problems.meaning(needsPath(function));
+            problems.addSemanticError(needsPath(function));
             return NO_OPERAND;
         }
         if (first.equals(second)) {
-            problems.meaning(notDistinct(function, path));
+            problems.addSemanticError(notDistinct(function, path));
         }
         return new UpdateOperand.IfNotExists(path, second);
     }
@@ -80,7 +80,7 @@ final class UpdateFunctions {
     private void requireList(UpdateOperand operand) {
         if (operand instanceof UpdateOperand.Constant(AttributeValue value)
                 && !(value instanceof AttributeValue.L)) {
-            problems.meaning(wrongType(LIST_APPEND, value.typeName()));
+            problems.addSemanticError(wrongType(LIST_APPEND, value.typeName()));
         }
     }
 
@@ -96,7 +96,7 @@ final class UpdateFunctions {
     private void requireNumber(String operator, UpdateOperand operand) {
         if (operand instanceof UpdateOperand.Constant(AttributeValue value)
                 && !(value instanceof AttributeValue.N)) {
-            problems.meaning(wrongType(operator, value.typeName()));
+            problems.addSemanticError(wrongType(operator, value.typeName()));
         }
     }
 
@@ -106,7 +106,7 @@ final class UpdateFunctions {
                 OperandTypes.isSet(value)
                         || (section == TokenKind.ADD && value instanceof AttributeValue.N);
         if (!isAllowed) {
-            problems.meaning(
+            problems.addSemanticError(
                     "Incorrect operand type for operator or function; operator: "
                             + section.name()
                             + ", operand type: "

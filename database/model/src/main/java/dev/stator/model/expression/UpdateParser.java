@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UpdateParser {
     private final ExpressionReader reader;
-    private final Problems problems;
+    private final ExpressionErrors problems;
     private final UpdateFunctions functions;
     private final List<Action> actions = new ArrayList<>();
     private final Set<TokenKind> sections = EnumSet.noneOf(TokenKind.class);
@@ -51,7 +51,7 @@ final class UpdateParser {
      *
      * @param isSum if so, no operator may follow
      */
-    private record Term(UpdateOperand operand, boolean isSum, boolean isParenthesised) {}
+    private record Subexpression(UpdateOperand operand, boolean isSum, boolean isParenthesised) {}
 
     static UpdateExpression parse(ExpressionReader reader) {
         UpdateParser parser = new UpdateParser(reader);
@@ -75,7 +75,7 @@ final class UpdateParser {
         } while (reader.skipIf(TokenKind.COMMA));
         // Found when the section has been read: what is wrong inside comes first.
         if (!sections.add(section)) {
-            problems.usage(
+            problems.addUsageError(
                     reader.position(),
                     "The \""
                             + section.name()
@@ -85,7 +85,7 @@ final class UpdateParser {
 
     private void action(TokenKind section) {
         DocumentPath path = reader.path();
-        String pathProblem = problems.takeMeaning();
+        String pathProblem = problems.takeSemanticError();
         UpdateOperand value =
                 switch (section) {
                     case SET -> {
@@ -95,45 +95,45 @@ final class UpdateParser {
                     case REMOVE -> null;
                     default -> functions.constant(section, reader.value());
                 };
-        actions.add(new Action(section, path, pathProblem, value, problems.takeMeaning()));
+        actions.add(new Action(section, path, pathProblem, value, problems.takeSemanticError()));
     }
 
-    private Term sum() {
-        Term left = reader.peek() == TokenKind.LEFT_PARENTHESIS ? group() : operand();
+    private Subexpression sum() {
+        Subexpression left = reader.peek() == TokenKind.LEFT_PARENTHESIS ? group() : operand();
         TokenKind operator = reader.peek();
         if (left.isSum() || (operator != TokenKind.PLUS && operator != TokenKind.MINUS)) {
             return left;
         }
         int leftPosition = operandPosition;
         reader.skip();
-        Term right = operand();
+        Subexpression right = operand();
         functions.checkPlacement(left.operand(), leftPosition);
         functions.checkPlacement(right.operand(), operandPosition);
-        return new Term(
+        return new Subexpression(
                 functions.arithmetic(operator, left.operand(), right.operand()), true, false);
     }
 
-    private Term group() {
+    private Subexpression group() {
         reader.open();
-        Term content = sum();
+        Subexpression content = sum();
         reader.close();
         return parenthesised(content);
     }
 
-    private Term parenthesised(Term content) {
+    private Subexpression parenthesised(Subexpression content) {
         if (content.isParenthesised()) {
             throw problems.redundantParentheses();
         }
-        return new Term(content.operand(), content.isSum(), true);
+        return new Subexpression(content.operand(), content.isSum(), true);
     }
 
     /** Where the operand begins that was read last. */
     private int operandPosition;
 
-    private Term operand() {
+    private Subexpression operand() {
         if (reader.peek() == TokenKind.LEFT_PARENTHESIS) {
             reader.open();
-            Term content = operand();
+            Subexpression content = operand();
             reader.close();
             return parenthesised(content);
         }
@@ -147,7 +147,7 @@ final class UpdateParser {
             operand = new UpdateOperand.Path(reader.path());
         }
         operandPosition = position;
-        return new Term(operand, false, false);
+        return new Subexpression(operand, false, false);
     }
 
     private UpdateOperand call() {

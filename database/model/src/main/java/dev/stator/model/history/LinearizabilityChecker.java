@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * the checker gives up and says so.
  */
 public final class LinearizabilityChecker {
-    static final int POSSIBILITIES_MAX = 200_000;
+    static final int STATES_MAX = 200_000;
 
     /** Comparisons of two possibilities at most, for one item: some seconds. */
     static final long COMPARISONS_MAX = 50_000_000;
@@ -51,24 +51,24 @@ public final class LinearizabilityChecker {
     }
 
     private final List<ItemOperation> operations;
-    private final SequencedSet<Integer> underWay = new LinkedHashSet<>();
+    private final SequencedSet<Integer> inFlight = new LinkedHashSet<>();
     private final BitSet unknown = new BitSet();
     private final Effort effort = new Effort();
-    private Possibilities possible = new Possibilities(unknown, effort);
+    private SearchStates states = new SearchStates(unknown, effort);
 
     /** What was done so far for the item. */
     static final class Effort {
         long comparisons;
     }
 
-    private record Moment(long atNanos, boolean isCall, int operation) {}
+    private record CallEvent(long atNanos, boolean isCall, int operation) {}
 
     private LinearizabilityChecker(List<ItemOperation> operations) {
         this.operations = operations;
         for (int i = 0; i < operations.size(); i++) {
             unknown.set(i, !operations.get(i).outcomeKnown());
         }
-        possible.add(new Possibility(ItemImage.ABSENT, new BitSet()));
+        states.add(new SearchState(ItemImage.ABSENT, new BitSet()));
     }
 
     /** Checks the calls on an item that was not there before the first of them. */
@@ -77,39 +77,39 @@ public final class LinearizabilityChecker {
     }
 
     private Result run() {
-        for (Moment moment : moments()) {
-            if (moment.isCall()) {
-                underWay.add(moment.operation());
+        for (CallEvent event : events()) {
+            if (event.isCall()) {
+                inFlight.add(event.operation());
                 continue;
             }
-            Optional<Possibilities> next = end(moment.operation());
+            Optional<SearchStates> next = end(event.operation());
             if (next.isEmpty()) {
                 return new Result.Undecided();
             }
             if (next.get().isEmpty()) {
-                return new Result.NotLinearizable(explain(moment.operation()));
+                return new Result.NotLinearizable(explain(event.operation()));
             }
-            underWay.remove(moment.operation());
-            possible = next.get();
+            inFlight.remove(event.operation());
+            states = next.get();
         }
         return new Result.Linearizable();
     }
 
     /** Calls and ends in their order; of one time, calls come first, which allows more. */
-    private List<Moment> moments() {
-        List<Moment> moments = new ArrayList<>();
+    private List<CallEvent> events() {
+        List<CallEvent> events = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
             ItemOperation operation = operations.get(i);
-            moments.add(new Moment(operation.calledNanos(), true, i));
+            events.add(new CallEvent(operation.calledNanos(), true, i));
             if (operation.outcomeKnown()) {
-                moments.add(new Moment(operation.endedNanos(), false, i));
+                events.add(new CallEvent(operation.endedNanos(), false, i));
             }
         }
-        moments.sort(
-                Comparator.comparingLong(Moment::atNanos)
-                        .thenComparing(Moment::isCall, Comparator.reverseOrder())
-                        .thenComparingInt(Moment::operation));
-        return moments;
+        events.sort(
+                Comparator.comparingLong(CallEvent::atNanos)
+                        .thenComparing(CallEvent::isCall, Comparator.reverseOrder())
+                        .thenComparingInt(CallEvent::operation));
+        return events;
     }
 
     /**
@@ -117,40 +117,39 @@ public final class LinearizabilityChecker {
      *
      * @return empty where there are too many to try
      */
-    private Optional<Possibilities> end(int ending) {
-        Possibilities reached = new Possibilities(unknown, effort);
-        Possibilities visited = new Possibilities(unknown, effort);
-        Deque<Possibility> toVisit = new ArrayDeque<>();
-        for (Possibility possibility : possible.all()) {
-            visit(settled(possibility), visited, toVisit);
+    private Optional<SearchStates> end(int ending) {
+        SearchStates reached = new SearchStates(unknown, effort);
+        SearchStates visited = new SearchStates(unknown, effort);
+        Deque<SearchState> toVisit = new ArrayDeque<>();
+        for (SearchState state : states.all()) {
+            visit(applyReads(state), visited, toVisit);
         }
-        for (Possibility from = toVisit.poll(); from != null; from = toVisit.poll()) {
-            if (visited.size() > POSSIBILITIES_MAX || effort.comparisons > COMPARISONS_MAX) {
+        for (SearchState from = toVisit.poll(); from != null; from = toVisit.poll()) {
+            if (visited.size() > STATES_MAX || effort.comparisons > COMPARISONS_MAX) {
                 return Optional.empty();
             }
             if (from.effective().get(ending)) {
                 reached.add(from.without(ending));
                 continue;
             }
-            for (int operation : underWay) {
-                Possibility next = effect(from, operation);
+            for (int operation : inFlight) {
+                SearchState next = linearize(from, operation);
                 if (next != null) {
-                    visit(settled(next), visited, toVisit);
+                    visit(applyReads(next), visited, toVisit);
                 }
             }
         }
         return Optional.of(reached);
     }
 
-    private static void visit(
-            Possibility found, Possibilities visited, Deque<Possibility> toVisit) {
+    private static void visit(SearchState found, SearchStates visited, Deque<SearchState> toVisit) {
         if (visited.add(found)) {
             toVisit.add(found);
         }
     }
 
     /** Lets a call take effect; null where it cannot, or where nothing would come of it. */
-    private @Nullable Possibility effect(Possibility from, int operation) {
+    private @Nullable SearchState linearize(SearchState from, int operation) {
         if (from.effective().get(operation) || comesAfterAnEqual(from, operation)) {
             return null;
         }
@@ -160,11 +159,11 @@ public final class LinearizabilityChecker {
     }
 
     /** Whether an equal call is to take effect first. */
-    private boolean comesAfterAnEqual(Possibility from, int operation) {
+    private boolean comesAfterAnEqual(SearchState from, int operation) {
         if (!unknown.get(operation)) {
             return false;
         }
-        for (int other : underWay) {
+        for (int other : inFlight) {
             if (other == operation) {
                 return false;
             }
@@ -181,31 +180,29 @@ public final class LinearizabilityChecker {
      * Lets all calls take effect that fit and can change nothing, here or later: reads, and writes
      * whose condition did not hold.
      */
-    private Possibility settled(Possibility possibility) {
-        Possibility settled = possibility;
-        for (int operation : underWay) {
+    private SearchState applyReads(SearchState state) {
+        SearchState result = state;
+        for (int operation : inFlight) {
             ItemOutcome outcome = operations.get(operation).outcome();
             boolean changesNothing =
                     outcome instanceof ItemOutcome.Seen
                             || outcome instanceof ItemOutcome.ConditionFailed;
             if (changesNothing
-                    && !settled.effective().get(operation)
-                    && operations.get(operation).applyTo(settled.image()) != null) {
-                settled = settled.with(operation, settled.image());
+                    && !result.effective().get(operation)
+                    && operations.get(operation).applyTo(result.image()) != null) {
+                result = result.with(operation, result.image());
             }
         }
-        return settled;
+        return result;
     }
 
     private String explain(int ending) {
         StringBuilder text = new StringBuilder();
         text.append("no order of the calls explains ").append(operations.get(ending));
         text.append("; before its end the item could be");
-        possible.all().stream()
-                .limit(5)
-                .forEach(possibility -> text.append(' ').append(possibility.image()));
+        states.all().stream().limit(5).forEach(state -> text.append(' ').append(state.image()));
         text.append("; under way:");
-        underWay.stream()
+        inFlight.stream()
                 .filter(operation -> operation != ending)
                 .limit(8)
                 .forEach(operation -> text.append("\n      ").append(operations.get(operation)));

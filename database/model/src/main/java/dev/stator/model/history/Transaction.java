@@ -16,11 +16,11 @@ public record Transaction(
         String name,
         SequencedMap<ItemKey, Long> reads,
         SequencedMap<ItemKey, Long> writes,
-        Ending ending) {
+        Completion completion) {
     public static final long ABSENT = 0;
 
     /** What the client learned of it. */
-    public enum Ending {
+    public enum Completion {
         DONE,
         /** It was done at some time, or will be, or never is. */
         UNKNOWN,
@@ -34,6 +34,6 @@ public record Transaction(
 
     @Override
     public String toString() {
-        return name + " read " + reads + " wrote " + writes + " " + ending;
+        return name + " read " + reads + " wrote " + writes + " " + completion;
     }
 }

@@ -31,11 +31,11 @@ public final class KeyHash {
     private static final int PAIRS_MAX = 20;
 
     /** Has digested what every key begins with; only copies of it digest more. */
-    private static final MessageDigest BEGUN = begun();
+    private static final MessageDigest SALTED = salted();
 
     private KeyHash() {}
 
-    private static MessageDigest begun() {
+    private static MessageDigest salted() {
         try {
             MessageDigest digest = MessageDigest.getInstance("MD5");
             digest.update("Outliers".getBytes(StandardCharsets.US_ASCII));
@@ -56,7 +56,7 @@ public final class KeyHash {
 
     private static MessageDigest copy() {
         try {
-            return (MessageDigest) BEGUN.clone();
+            return (MessageDigest) SALTED.clone();
         } catch (CloneNotSupportedException impossible) {
             throw new IllegalStateException("MD5 of the Java platform can be copied", impossible);
         }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param partition the values that the partition key is to equal
  * @param sort the conditions on the sort key
- * @param isReadable false where it says of a key attribute what no read can be made of
+ * @param isIndexable false where it says of a key attribute what no read can be made of
  * @param misuses what it does with key attributes and no filter may do
  * @param filterAttributes the attributes of the conditions that are not of the key, in their order
  * @param filters whether there are such conditions
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 record Alternative(
         List<AttributeValue> partition,
         List<OnAttribute> sort,
-        boolean isReadable,
+        boolean isIndexable,
         List<KeyRole> misuses,
         List<String> filterAttributes,
         boolean filters) {
@@ -40,7 +40,7 @@ record Alternative(
             case KeyRole.Sort(OnAttribute onSortKey) ->
                     new Alternative(
                             List.of(), List.of(onSortKey), true, List.of(), List.of(), false);
-            case KeyRole.Unreadable() ->
+            case KeyRole.NotIndexable() ->
                     new Alternative(
                             List.of(), List.of(), false, List.of(), attributes(condition), true);
             case KeyRole.Compared _, KeyRole.IntoKey _ ->
@@ -62,7 +62,7 @@ record Alternative(
         return new Alternative(
                 joined(partition, other.partition),
                 joined(sort, other.sort),
-                isReadable && other.isReadable,
+                isIndexable && other.isIndexable,
                 joined(misuses, other.misuses),
                 joined(filterAttributes, other.filterAttributes),
                 filters || other.filters);
@@ -73,7 +73,7 @@ record Alternative(
     }
 
     /** Whether it is a read of one partition key: several conditions on the sort key are none. */
-    boolean isRead() {
-        return isReadable && partition.size() == 1 && sort.size() <= 1;
+    boolean isKeyed() {
+        return isIndexable && partition.size() == 1 && sort.size() <= 1;
     }
 }

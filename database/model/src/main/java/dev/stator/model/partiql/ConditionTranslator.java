@@ -46,7 +46,7 @@ final class ConditionTranslator {
                     builder.between(operand(value), operand(low), operand(high));
             case Term.In in -> in(in);
             case Term.Is is -> is(is);
-            case Term.Call call when !ConditionBuilder.givesValue(call.function()) -> test(call);
+            case Term.Call call when !ConditionBuilder.returnsValue(call.function()) -> test(call);
             case Term.Exists _ -> throw StatementParser.onlyInTransactions();
             default -> throw ApiException.validation(refusal);
         };
@@ -57,7 +57,7 @@ final class ConditionTranslator {
         Term term = outermost;
         int negations = 0;
         while (term instanceof Term.Not(Term negated, Position _)) {
-            builder.count();
+            builder.countOperator();
             negations++;
             term = negated;
         }
@@ -94,7 +94,7 @@ final class ConditionTranslator {
         Term rest = last;
         while (rest instanceof Term.Infix(Operator operator, Term left, Term right, Position _)
                 && operator == last.operator()) {
-            builder.count();
+            builder.countOperator();
             terms.addFirst(right);
             rest = left;
         }
@@ -111,7 +111,7 @@ final class ConditionTranslator {
     }
 
     private Condition combined(Term term, String operator, String refusal) {
-        if (term instanceof Term.Call call && ConditionBuilder.givesValue(call.function())) {
+        if (term instanceof Term.Call call && ConditionBuilder.returnsValue(call.function())) {
             var _ = operand(call); // Its mistakes come first.
             return builder.sizeAsCondition(operator);
         }
@@ -145,7 +145,7 @@ final class ConditionTranslator {
     }
 
     private Condition is(Term.Is is) {
-        builder.count();
+        builder.countOperator();
         if (is.type().equals("MissingType")) {
             if (!(is.value() instanceof Term.Path path)) {
                 throw noSubject();
@@ -186,18 +186,18 @@ final class ConditionTranslator {
     private Condition test(Term.Call call) {
         List<Operand> operands = operands(call);
         requireFunction(call);
-        builder.count();
+        builder.countOperator();
         return builder.test(call.function(), operands);
     }
 
     private static void requireFunction(Term.Call call) {
         if (!ConditionBuilder.isFunction(call.function())) {
-            throw Functions.notInCondition(call);
+            throw FunctionErrors.notInCondition(call);
         }
     }
 
     private List<Operand> operands(Term.Call call) {
-        Functions.refuseAggregate(call);
+        FunctionErrors.refuseAggregate(call);
         List<Operand> operands = new ArrayList<>(call.arguments().size());
         for (Term argument : call.arguments()) {
             operands.add(operand(argument));
@@ -209,8 +209,8 @@ final class ConditionTranslator {
     private Operand operand(Term term) {
         return switch (term) {
             case Term.Path path -> new Operand.Path(Paths.of(path));
-            case Term.Call call when ConditionBuilder.givesValue(call.function()) -> {
-                builder.count();
+            case Term.Call call when ConditionBuilder.returnsValue(call.function()) -> {
+                builder.countOperator();
                 yield builder.size(operands(call));
             }
             case Term.Missing _ ->

@@ -34,12 +34,12 @@ final class KeyBranches {
 
     private final KeyAttributes key;
     private final KeyAttribute partitionKey;
-    private final ClauseParts whole;
+    private final Disjunction clause;
 
     private KeyBranches(Condition where, KeyAttributes key) {
         this.key = key;
         partitionKey = key.partition().getFirst();
-        whole = split(where);
+        clause = split(where);
     }
 
     /**
@@ -49,8 +49,8 @@ final class KeyBranches {
      */
     static KeyBranches of(Condition where, KeyAttributes key) {
         KeyBranches branches = new KeyBranches(where, key);
-        for (Alternative alternative : branches.whole.listed()) {
-            if (!alternative.isRead()) {
+        for (Alternative alternative : branches.clause.listed()) {
+            if (!alternative.isKeyed()) {
                 break; // The service looks no further than to the first that is not read by key.
             }
             branches.checkTypes(alternative);
@@ -65,8 +65,8 @@ final class KeyBranches {
      * @throws ApiException (validation)
      */
     static void refusePathsIntoKeys(Condition where, KeyAttributes key, boolean ofIndex) {
-        for (Alternative alternative : new KeyBranches(where, key).whole.listed()) {
-            if (!alternative.isRead()) {
+        for (Alternative alternative : new KeyBranches(where, key).clause.listed()) {
+            if (!alternative.isKeyed()) {
                 break;
             }
             alternative.misuses().forEach(KeyBranches::refusePathIntoKey);
@@ -101,30 +101,30 @@ final class KeyBranches {
         KeyEquality.checkType(partitionKey, read.partition().getFirst());
     }
 
-    private ClauseParts split(Condition condition) {
+    private Disjunction split(Condition condition) {
         return switch (condition) {
             case Condition.And(List<Condition> terms) ->
-                    terms.stream().map(this::split).reduce(ClauseParts::and).orElseThrow();
+                    terms.stream().map(this::split).reduce(Disjunction::and).orElseThrow();
             case Condition.Or(List<Condition> terms) -> {
-                ClauseParts split =
-                        terms.stream().map(this::split).reduce(ClauseParts::or).orElseThrow();
+                Disjunction split =
+                        terms.stream().map(this::split).reduce(Disjunction::or).orElseThrow();
                 yield split.splits()
                         ? split
-                        : ClauseParts.of(Alternative.of(condition, key), false);
+                        : Disjunction.of(Alternative.of(condition, key), false);
             }
             case Condition.In in when isOfKey(in) ->
                     in.candidates().stream()
                             .map(candidate -> single(equality(in.value(), candidate)))
-                            .reduce(ClauseParts::or)
+                            .reduce(Disjunction::or)
                             .orElseThrow();
-            case Condition.Not _ -> ClauseParts.of(Alternative.of(condition, key), false);
+            case Condition.Not _ -> Disjunction.of(Alternative.of(condition, key), false);
             default -> single(condition);
         };
     }
 
-    private ClauseParts single(Condition condition) {
+    private Disjunction single(Condition condition) {
         KeyRole role = KeyRole.of(condition, key);
-        return ClauseParts.of(Alternative.of(role, condition), role.splits());
+        return Disjunction.of(Alternative.of(role, condition), role.splits());
     }
 
     private boolean isOfKey(Condition.In in) {
@@ -138,12 +138,12 @@ final class KeyBranches {
 
     /** Whether every alternative is read by key. */
     boolean isKeyed() {
-        return whole.isReadable() && whole.namesPartition();
+        return clause.isIndexable() && clause.namesPartition();
     }
 
     /** The partition keys that are read. */
     Set<AttributeValue> partitions() {
-        return whole.partitions();
+        return clause.partitions();
     }
 
     /**
@@ -153,15 +153,15 @@ final class KeyBranches {
      */
     List<KeyBranch> reads() {
         refuseOverlap();
-        if (whole.count() > ReadPlan.READS_MAX) {
+        if (clause.count() > ReadPlan.READS_MAX) {
             throw ApiException.validation("Too many decomposed read operations for a given query.");
         }
-        return whole.listed().stream().map(this::branch).toList();
+        return clause.listed().stream().map(this::branch).toList();
     }
 
     private void refuseOverlap() {
         List<KeyRange> ranges = new ArrayList<>();
-        for (Alternative read : whole.listed()) {
+        for (Alternative read : clause.listed()) {
             KeyRange range = range(read.partition().getFirst(), read.sort());
             if (!range.isEmpty()) {
                 ranges.add(range);
@@ -185,16 +185,16 @@ final class KeyBranches {
         AttributeValue partition = read.partition().getFirst();
         AttributesBuilder values = new AttributesBuilder(2);
         values.put(partitionKey.name(), partition);
-        boolean isWhole = key.sort().isEmpty();
+        boolean isCompleteKey = key.sort().isEmpty();
         if (!read.sort().isEmpty()
                 && read.sort().getFirst() instanceof KeyCondition.Equal(String name, var value)) {
             values.put(name, value);
-            isWhole = true;
+            isCompleteKey = true;
         }
         return new KeyBranch(
                 partition,
                 range(partition, read.sort()),
-                isWhole ? Optional.of(values.toItem()) : Optional.empty(),
+                isCompleteKey ? Optional.of(values.toItem()) : Optional.empty(),
                 read.filters(),
                 read.filterAttributes(),
                 refusal(read));
@@ -225,18 +225,18 @@ final class KeyBranches {
      * may be anywhere. The service reads everything then, and finds the same.
      */
     Optional<KeyRange> narrowest() {
-        if (!whole.namesPartition() || whole.partitions().size() != 1) {
+        if (!clause.namesPartition() || clause.partitions().size() != 1) {
             return Optional.empty();
         }
-        AttributeValue partition = whole.partitions().iterator().next();
+        AttributeValue partition = clause.partitions().iterator().next();
         if (!partitionKey.type().matches(partition)) {
             return Optional.empty();
         }
         KeyRange range = range(partition, List.of());
-        if (whole.count() > 1) {
+        if (clause.count() > 1) {
             return Optional.of(range);
         }
-        for (OnAttribute condition : whole.listed().getFirst().sort()) {
+        for (OnAttribute condition : clause.listed().getFirst().sort()) {
             if (condition.values().stream().allMatch(key.sort().getFirst().type()::matches)) {
                 range = range.intersect(range(partition, List.of(condition))).orElse(range);
             }

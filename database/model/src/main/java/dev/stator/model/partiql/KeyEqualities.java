@@ -29,12 +29,11 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
      *     attribute, or compares what a path finds in one
      */
     public static KeyEqualities of(Optional<Condition> where, KeyAttributes key) {
-        Splitting splitting = new Splitting(key, where);
-        if (splitting.refusal != null) {
-            throw splitting.refusal;
+        Splitter splitter = new Splitter(key, where);
+        if (splitter.refusal != null) {
+            throw splitter.refusal;
         }
-        return splitting
-                .result()
+        return splitter.result()
                 .orElseThrow(() ->
                         ApiException.validation(
                                 "Where clause does not contain a mandatory equality on all key"
@@ -43,8 +42,8 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
 
     /** The same for a write in a transaction; empty where it does not name one item. */
     public static Optional<KeyEqualities> ofWrite(Optional<Condition> where, KeyAttributes key) {
-        Splitting splitting = new Splitting(key, where);
-        return splitting.refusal == null ? splitting.result() : Optional.empty();
+        Splitter splitter = new Splitter(key, where);
+        return splitter.refusal == null ? splitter.result() : Optional.empty();
     }
 
     /**
@@ -54,16 +53,16 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
      * @throws ApiException (validation) if it compares what a path finds in a key attribute
      */
     public static Optional<KeyEqualities> ofCheck(Optional<Condition> where, KeyAttributes key) {
-        Splitting splitting = new Splitting(key, where);
-        if (splitting.pathIntoKey != null) {
-            throw splitting.pathIntoKey;
+        Splitter splitter = new Splitter(key, where);
+        if (splitter.pathIntoKey != null) {
+            throw splitter.pathIntoKey;
         }
-        return splitting.result();
+        return splitter.result();
     }
 
     /** Whether a key attribute is to equal a value that it can not have. */
-    public static boolean misfits(Optional<Condition> where, KeyAttributes key) {
-        return new Splitting(key, where)
+    public static boolean hasKeyTypeMismatch(Optional<Condition> where, KeyAttributes key) {
+        return new Splitter(key, where)
                 .values.entrySet().stream()
                         .anyMatch(entry ->
                                 key.attribute(entry.getKey())
@@ -87,7 +86,7 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
     }
 
     /** A WHERE clause being taken apart. */
-    private static final class Splitting {
+    private static final class Splitter {
         private final KeyAttributes key;
         private final SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
         private final List<Condition> rest = new ArrayList<>();
@@ -97,7 +96,7 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
 
         private @Nullable ApiException pathIntoKey;
 
-        Splitting(KeyAttributes key, Optional<Condition> where) {
+        Splitter(KeyAttributes key, Optional<Condition> where) {
             this.key = key;
             where.ifPresent(this::split);
         }

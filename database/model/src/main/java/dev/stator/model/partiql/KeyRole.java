@@ -23,7 +23,7 @@ sealed interface KeyRole {
     record Sort(OnAttribute condition) implements KeyRole {}
 
     /** Anything else about a key attribute: with it nothing can be read by key. */
-    record Unreadable() implements KeyRole {}
+    record NotIndexable() implements KeyRole {}
 
     /** A key attribute beside something that is no value, which no filter may have. */
     record Compared(String attribute) implements KeyRole {}
@@ -49,7 +49,7 @@ sealed interface KeyRole {
                 yield left instanceof Operand.Constant(AttributeValue value)
                                 && KeyEquality.attribute(right, key).isPresent()
                         ? comparison(comparator.reversed(), right, value, key)
-                        : beside(condition, List.of(left, right), key);
+                        : ofNonConstant(condition, List.of(left, right), key);
             }
             case Condition.Between(Operand value, Operand low, Operand high) -> {
                 if (low instanceof Operand.Constant(AttributeValue lowest)
@@ -58,7 +58,7 @@ sealed interface KeyRole {
                             ? new Sort(new KeyCondition.Between(sortKey(key), lowest, highest))
                             : other(condition, key);
                 }
-                yield beside(condition, List.of(value, low, high), key);
+                yield ofNonConstant(condition, List.of(value, low, high), key);
             }
             case Condition.BeginsWith(Operand value, Operand prefix) -> {
                 if (prefix instanceof Operand.Constant(AttributeValue start)) {
@@ -66,7 +66,7 @@ sealed interface KeyRole {
                             ? new Sort(new KeyCondition.BeginsWith(sortKey(key), start))
                             : other(condition, key);
                 }
-                yield beside(condition, List.of(value, prefix), key);
+                yield ofNonConstant(condition, List.of(value, prefix), key);
             }
             case Condition.Or _ -> compound(condition, key);
             case Condition.Not(Condition term) ->
@@ -80,7 +80,7 @@ sealed interface KeyRole {
     private static KeyRole comparison(
             Comparator comparator, Operand attribute, AttributeValue value, KeyAttributes key) {
         if (!isSortKey(attribute, key)) {
-            return comparator == Comparator.EQ ? new Partition(value) : new Unreadable();
+            return comparator == Comparator.EQ ? new Partition(value) : new NotIndexable();
         }
         String name = sortKey(key);
         return switch (comparator) {
@@ -89,12 +89,13 @@ sealed interface KeyRole {
             case LE -> new Sort(new KeyCondition.LessOrEqual(name, value));
             case GT -> new Sort(new KeyCondition.GreaterThan(name, value));
             case GE -> new Sort(new KeyCondition.GreaterOrEqual(name, value));
-            case NE -> new Unreadable();
+            case NE -> new NotIndexable();
         };
     }
 
     /** Of a comparison with something that is no value. */
-    private static KeyRole beside(Condition condition, List<Operand> operands, KeyAttributes key) {
+    private static KeyRole ofNonConstant(
+            Condition condition, List<Operand> operands, KeyAttributes key) {
         for (Operand operand : operands) {
             Optional<KeyAttribute> attribute = KeyEquality.attribute(operand, key);
             if (attribute.isPresent()) {
@@ -122,7 +123,7 @@ sealed interface KeyRole {
                 .filter(path -> !path.isTopLevel() && key.attribute(path.attribute()).isPresent())
                 .findFirst()
                 .<KeyRole>map(path -> new IntoKey(path.attribute()))
-                .orElseGet(Unreadable::new);
+                .orElseGet(NotIndexable::new);
     }
 
     private static List<String> named(Condition condition, KeyAttributes key) {

@@ -29,7 +29,8 @@ final class Literals {
     /** Whether a term is a value, and not something that gives one. */
     static boolean isValue(Term term) {
         return switch (term) {
-            case Term.Text _, Term.Numeral _, Term.Truth _, Term.Null _, Term.Ion _ -> true;
+            case Term.Text _, Term.Numeral _, Term.BooleanLiteral _, Term.Null _, Term.Ion _ ->
+                    true;
             case Term.Parameter _, Term.Sequence _, Term.Bag _, Term.Tuple _ -> true;
             default -> false;
         };
@@ -111,7 +112,7 @@ final class Literals {
         return switch (term) {
             case Term.Text(String text, Position _) -> new AttributeValue.S(text);
             case Term.Numeral numeral -> new AttributeValue.N(number(numeral, path));
-            case Term.Truth(boolean value, Position _) -> new AttributeValue.Bool(value);
+            case Term.BooleanLiteral(boolean value, Position _) -> new AttributeValue.Bool(value);
             case Term.Null _ -> AttributeValue.Null.INSTANCE;
             case Term.Missing _ ->
                     throw ApiException.validation("MISSING must be compared using IS operator");

@@ -82,15 +82,15 @@ public final class ReadPlan {
      * @throws ApiException (validation) if there is one that matters to the read
      */
     public static void refusePathsIntoKeys(Condition where, KeyAttributes key, boolean ofIndex) {
-        boolean isSuspect = where.paths().stream().anyMatch(path -> !path.isTopLevel());
-        if (isSuspect) {
+        boolean hasNestedPath = where.paths().stream().anyMatch(path -> !path.isTopLevel());
+        if (hasNestedPath) {
             KeyBranches.refusePathsIntoKeys(where, key, ofIndex);
         }
     }
 
     /** The clause as it is to be planned and met: some comparisons of keys do not say all. */
     public static Condition resolve(Condition where, KeyAttributes key) {
-        return KeyTruths.resolve(where, key);
+        return BooleanKeyComparisons.resolve(where, key);
     }
 
     /**

@@ -34,7 +34,7 @@ public sealed interface Statement {
      * @throws ApiException (validation) if something in it is no token
      */
     static String withoutValues(String text) {
-        return Tokens.of(text).stream()
+        return Lexer.of(text).stream()
                 .map(Token::withoutValue)
                 .collect(Collectors.joining(" "))
                 .strip();

@@ -52,11 +52,11 @@ final class StatementParser {
     }
 
     static Statement parse(String text, boolean isAlone) {
-        StatementParser parser = new StatementParser(new TokenReader(Tokens.of(text)), isAlone);
+        StatementParser parser = new StatementParser(new TokenReader(Lexer.of(text)), isAlone);
         Statement statement = parser.statement();
         parser.in.skipSymbol(";");
         if (parser.in.peek().kind() != Token.Kind.END) {
-            throw Malformed.leftOver();
+            throw SyntaxErrors.leftOver();
         }
         if (parser.refusal != null) {
             throw parser.refusal;
@@ -64,7 +64,7 @@ final class StatementParser {
         return statement;
     }
 
-    private void refuseOnceRead(ApiException reason) {
+    private void deferRefusal(ApiException reason) {
         if (refusal == null) {
             refusal = reason;
         }
@@ -91,7 +91,7 @@ final class StatementParser {
             return new Statement.Exists(select);
         }
         if (!in.isEnd()) {
-            throw Malformed.leftOver();
+            throw SyntaxErrors.leftOver();
         }
         throw switch (term) {
             case Term.Call _, Term.Not _, Term.Signed _, Term.Infix _, Term.Between _, Term.In _ ->
@@ -120,7 +120,7 @@ final class StatementParser {
         List<Term> columns = new ArrayList<>();
         boolean isAliased = columns(columns);
         if (!in.skipWord("FROM")) {
-            throw Malformed.because("Expected FROM after SELECT list");
+            throw SyntaxErrors.because("Expected FROM after SELECT list");
         }
         Source source = selectSource();
         if (isAliased) {
@@ -129,7 +129,7 @@ final class StatementParser {
         Optional<Term> where = where();
         List<Ordering> orderBy = orderBy();
         if (in.skipWord("LIMIT")) {
-            refuseOnceRead(unsupported("LIMIT", terms.term().position()));
+            deferRefusal(unsupported("LIMIT", terms.term().position()));
         }
         for (String clause : List.of("GROUP", "HAVING", "OFFSET")) {
             if (in.isWord(clause)) {
@@ -152,7 +152,7 @@ final class StatementParser {
         boolean isAliased = false;
         boolean all = false;
         if (in.isWord("FROM")) {
-            throw Malformed.because(
+            throw SyntaxErrors.because(
                     "Expected identifier or an expression but found unexpected keyword 'from' in a"
                             + " select list.");
         }
@@ -165,7 +165,7 @@ final class StatementParser {
             }
         } while (in.skipSymbol(","));
         if (all && !columns.isEmpty()) {
-            throw Malformed.because(
+            throw SyntaxErrors.because(
                     "Other expressions may not be present in the select list when '*' is used"
                             + " without dot notation.");
         }
@@ -197,7 +197,7 @@ final class StatementParser {
         try {
             source = Sources.of(path);
         } catch (ApiException notOne) {
-            refuseOnceRead(notOne);
+            deferRefusal(notOne);
         }
         return source;
     }
@@ -222,13 +222,13 @@ final class StatementParser {
     private boolean skipAliasAfter(String word) {
         in.take();
         if (!in.take().isName()) {
-            throw Malformed.because("Expected identifier for " + word + "-alias");
+            throw SyntaxErrors.because("Expected identifier for " + word + "-alias");
         }
         return true;
     }
 
     private void refuseAlias() {
-        refuseOnceRead(ApiException.validation("Aliasing is not supported"));
+        deferRefusal(ApiException.validation("Aliasing is not supported"));
     }
 
     private Optional<Term> where() {
@@ -242,7 +242,7 @@ final class StatementParser {
         }
         in.take();
         if (!in.skipWord("BY")) {
-            throw Malformed.because("Expected BY after ORDER");
+            throw SyntaxErrors.because("Expected BY after ORDER");
         }
         do {
             Term by = terms.term();
@@ -252,7 +252,7 @@ final class StatementParser {
             }
             // No key is null.
             if (in.skipWord("NULLS") && !in.skipWord("FIRST") && !in.skipWord("LAST")) {
-                throw Malformed.leftOver();
+                throw SyntaxErrors.leftOver();
             }
             orderings.add(new Ordering(by, descending));
         } while (in.skipSymbol(","));
@@ -262,7 +262,7 @@ final class StatementParser {
     private Statement insert() {
         in.take();
         if (!in.skipWord("INTO")) {
-            throw Malformed.because("Expected INTO");
+            throw SyntaxErrors.because("Expected INTO");
         }
         Source source = Sources.ofInsert(terms.path());
         if (!in.skipWord("VALUE")) {
@@ -271,7 +271,7 @@ final class StatementParser {
             }
             terms.term();
             if (!in.isEnd()) {
-                throw Malformed.leftOver();
+                throw SyntaxErrors.leftOver();
             }
             throw severalItems();
         }
@@ -311,7 +311,7 @@ final class StatementParser {
 
     private List<Assignment> assignments() {
         if (!in.isWord("SET") && !in.isWord("REMOVE")) {
-            throw Malformed.noDataManipulation();
+            throw SyntaxErrors.noDataManipulation();
         }
         List<Assignment> assignments = new ArrayList<>();
         while (true) {
@@ -332,7 +332,7 @@ final class StatementParser {
     private Statement delete() {
         in.take();
         if (!in.skipWord("FROM")) {
-            throw Malformed.because("Expected FROM after DELETE");
+            throw SyntaxErrors.because("Expected FROM after DELETE");
         }
         Source source = changedSource();
         Optional<Term> where = where();
@@ -358,7 +358,7 @@ final class StatementParser {
                 return Optional.of(returning);
             }
         }
-        throw Malformed.because(
+        throw SyntaxErrors.because(
                 "Expected ( MODIFIED | ALL ) ( NEW | OLD ) in each returning element.");
     }
 }

@@ -39,7 +39,7 @@ public sealed interface Term {
         }
     }
 
-    record Truth(boolean value, Position position) implements Term {}
+    record BooleanLiteral(boolean value, Position position) implements Term {}
 
     record Null(Position position) implements Term {}
 
@@ -166,7 +166,7 @@ public sealed interface Term {
     /** What messages call this kind of expression. */
     default String kind() {
         return switch (this) {
-            case Text _, Numeral _, Truth _, Null _, Ion _ -> "Lit";
+            case Text _, Numeral _, BooleanLiteral _, Null _, Ion _ -> "Lit";
             case Missing _ -> "Missing";
             case Parameter _ -> "Parameter";
             case Path(String _, List<Step> steps, Position _) -> steps.isEmpty() ? "Id" : "Path";

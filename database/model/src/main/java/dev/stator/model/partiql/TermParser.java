@@ -55,7 +55,7 @@ final class TermParser {
     }
 
     private static ApiException tooDeep() {
-        return Malformed.because("Expression is nested too deep");
+        return SyntaxErrors.because("Expression is nested too deep");
     }
 
     private Term or() {
@@ -93,7 +93,7 @@ final class TermParser {
 
     private void requireRightSide() {
         if (in.peek().kind() == Token.Kind.END) {
-            throw Malformed.because("Missing right-hand side expression of infix operator");
+            throw SyntaxErrors.because("Missing right-hand side expression of infix operator");
         }
     }
 
@@ -170,10 +170,10 @@ final class TermParser {
             requireRightSide();
             Term low = concatenation();
             if (!in.skipWord("AND")) {
-                throw Malformed.because("Expected AND keyword");
+                throw SyntaxErrors.because("Expected AND keyword");
             }
             if (in.peek().kind() == Token.Kind.END) {
-                throw Malformed.because("Expected expression after AND");
+                throw SyntaxErrors.because("Expected expression after AND");
             }
             return negated(negated, new Term.Between(left, low, concatenation(), token.position()));
         }
@@ -242,7 +242,7 @@ final class TermParser {
             case QUOTED_NAME -> in.peekSecond().isSymbol("(") ? call(token) : path();
             case WORD -> word(token);
             case SYMBOL -> symbol(token);
-            case END -> throw Malformed.because("Unexpected term");
+            case END -> throw SyntaxErrors.because("Unexpected term");
         };
     }
 
@@ -267,14 +267,15 @@ final class TermParser {
         String word = token.text().toUpperCase(Locale.ROOT);
         boolean isCall = in.peekSecond().isSymbol("(");
         return switch (word) {
-            case "TRUE", "FALSE" -> new Term.Truth(word.equals("TRUE"), in.take().position());
+            case "TRUE", "FALSE" ->
+                    new Term.BooleanLiteral(word.equals("TRUE"), in.take().position());
             case "NULL" -> new Term.Null(in.take().position());
             case "MISSING" -> new Term.Missing(in.take().position());
             case "IS", "IN", "LIKE", "BETWEEN", "AND", "OR" ->
-                    throw Malformed.because("Unexpected operator");
+                    throw SyntaxErrors.because("Unexpected operator");
             // The rest of a misspelled SELECT is taken for a change of what is in a table.
-            case "FROM" -> throw Malformed.noDataManipulation();
-            case "ASC", "DESC" -> throw Malformed.because("Unexpected term");
+            case "FROM" -> throw SyntaxErrors.noDataManipulation();
+            case "ASC", "DESC" -> throw SyntaxErrors.because("Unexpected term");
             case "SELECT" -> {
                 var _ = select.get(); // Its mistakes come first.
                 throw ApiException.validation(
@@ -282,7 +283,7 @@ final class TermParser {
             }
             case "DELETE", "UPDATE" -> {
                 var _ = change.get();
-                throw Malformed.because(
+                throw SyntaxErrors.because(
                         "Keyword "
                                 + word.toLowerCase(Locale.ROOT)
                                 + " only expected at the top level in the query");
@@ -292,7 +293,7 @@ final class TermParser {
                     yield call(token);
                 }
                 if (!token.isName()) {
-                    throw Malformed.because("Unexpected keyword");
+                    throw SyntaxErrors.because("Unexpected keyword");
                 }
                 yield path();
             }
@@ -312,13 +313,13 @@ final class TermParser {
                     ? new Term.Call(function, others, name.position())
                     : new Term.Exists(inner, name.position());
         }
-        if (Functions.isAggregate(function)) {
+        if (FunctionErrors.isAggregate(function)) {
             in.skipWord("DISTINCT");
         }
         List<Term> arguments = new ArrayList<>();
         if (in.isSymbol("*")) {
             if (!function.equals("count")) {
-                throw Malformed.because(name.text() + "(*) is not allowed");
+                throw SyntaxErrors.because(name.text() + "(*) is not allowed");
             }
             in.take();
         } else if (!in.isSymbol(")")) {
@@ -358,8 +359,8 @@ final class TermParser {
             }
             case "{" -> tuple();
             case "=", "<>", "!=", "<", "<=", ">", ">=", "||", "/", "%" ->
-                    throw Malformed.because("Unexpected operator");
-            default -> throw Malformed.because("Unexpected term");
+                    throw SyntaxErrors.because("Unexpected operator");
+            default -> throw SyntaxErrors.because("Unexpected term");
         };
     }
 
@@ -388,7 +389,7 @@ final class TermParser {
     Term.Path path() {
         Token first = in.peek();
         if (!first.isName()) {
-            throw Malformed.noName();
+            throw SyntaxErrors.noName();
         }
         in.take();
         return new Term.Path(first.text(), steps(), first.position());
@@ -407,7 +408,7 @@ final class TermParser {
             return new Term.Step.Wildcard(false);
         }
         if (!in.peek().isName()) {
-            throw Malformed.because("Invalid path dot component");
+            throw SyntaxErrors.because("Invalid path dot component");
         }
         return new Term.Step.Name(in.take().text());
     }

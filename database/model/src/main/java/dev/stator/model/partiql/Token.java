@@ -46,6 +46,6 @@ record Token(Kind kind, String text, Position position) {
 
     /** Whether this can be the name of an attribute, table or index. */
     boolean isName() {
-        return kind == Kind.QUOTED_NAME || (kind == Kind.WORD && !Keywords.contains(text));
+        return kind == Kind.QUOTED_NAME || (kind == Kind.WORD && !PartiqlKeywords.contains(text));
     }
 }

@@ -58,7 +58,7 @@ final class TokenReader {
 
     void expectSymbol(String symbol, String name) {
         if (!skipSymbol(symbol)) {
-            throw Malformed.because("Expected " + name);
+            throw SyntaxErrors.because("Expected " + name);
         }
     }
 }

@@ -73,7 +73,7 @@ final class TypeNames {
             words = "DOUBLE PRECISION";
         }
         if (!WORDS.containsKey(words)) {
-            throw Malformed.because("Expected type name");
+            throw SyntaxErrors.because("Expected type name");
         }
         in.take();
         if (words.equals("CHARACTER") && in.skipWord("VARYING")) {
@@ -88,7 +88,7 @@ final class TypeNames {
             in.take();
             in.take();
             if (!in.skipWord("ZONE")) {
-                throw Malformed.because("Expected type name");
+                throw SyntaxErrors.because("Expected type name");
             }
             return "TimeWithTimeZoneType";
         }
@@ -98,13 +98,13 @@ final class TypeNames {
     private static void checkParameters(String type, List<Term> parameters) {
         int countMax = PARAMETERS_MAX.getOrDefault(type, 0);
         if (parameters.size() > countMax) {
-            throw Malformed.because(
+            throw SyntaxErrors.because(
                     "is type argument " + keyword(type) + " must have arity of 0.." + countMax);
         }
         for (Term parameter : parameters) {
             if (!(parameter instanceof Term.Numeral(String text, Position _))
                     || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-                throw Malformed.because("Type parameter must be an unsigned integer literal");
+                throw SyntaxErrors.because("Type parameter must be an unsigned integer literal");
             }
         }
     }

@@ -91,7 +91,7 @@ final class UpdateTranslator {
     }
 
     private List<UpdateOperand> operands(Term.Call call) {
-        Functions.refuseAggregate(call);
+        FunctionErrors.refuseAggregate(call);
         return call.arguments().stream().map(this::operand).toList();
     }
 
@@ -102,7 +102,7 @@ final class UpdateTranslator {
             case Term.Call call -> {
                 List<UpdateOperand> operands = operands(call);
                 if (!UpdateBuilder.isFunction(call.function())) {
-                    throw Functions.notInUpdate(call);
+                    throw FunctionErrors.notInUpdate(call);
                 }
                 yield builder.call(call.function(), operands);
             }

@@ -2,7 +2,7 @@ package dev.stator.model.policy;
 
 import dev.stator.model.policy.Decision.Effect;
 import dev.stator.model.policy.Policy.Kind;
-import dev.stator.model.policy.Statement.Naming;
+import dev.stator.model.policy.PolicyStatement.PrincipalMatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,19 +63,19 @@ public record AccessRequest(Principal principal, String action, String resource,
      * "Policy evaluation logic"). The resource is taken to be of the principal's account.
      */
     public Decision decide(@Nullable Policy ofResource) {
-        if (principal.isOperator() && isOfOperators()) {
+        if (principal.isOperator() && isOperatorAction()) {
             return WITHOUT_POLICIES;
         }
         List<Policy> policies = principal.policies();
-        Decision own = policies == null && !isOfOperators() ? WITHOUT_POLICIES : NO_ALLOW;
+        Decision own = policies == null && !isOperatorAction() ? WITHOUT_POLICIES : NO_ALLOW;
         for (int i = 0; policies != null && i < policies.size(); i++) {
-            own = apply(policies.get(i), Naming.ITSELF, own);
+            own = apply(policies.get(i), PrincipalMatch.ITSELF, own);
         }
         Policy ofSession = sessionPolicy();
         Decision session =
                 ofSession == null
                         ? WITHOUT_POLICIES
-                        : apply(ofSession, Naming.ITSELF, NO_ALLOW_OF_SESSION);
+                        : apply(ofSession, PrincipalMatch.ITSELF, NO_ALLOW_OF_SESSION);
         if (own.effect() == Effect.EXPLICIT_DENY) {
             return own;
         }
@@ -83,11 +83,11 @@ public record AccessRequest(Principal principal, String action, String resource,
             return session;
         }
         Decision narrowed = own.allows() && !session.allows() ? session : own;
-        return ofResource == null || isOfOperators()
+        return ofResource == null || isOperatorAction()
                 ? narrowed
                 : apply(
                         ofResource,
-                        session.allows() ? Naming.AMONG_OTHERS : Naming.ITSELF,
+                        session.allows() ? PrincipalMatch.AMONG_OTHERS : PrincipalMatch.ITSELF,
                         narrowed);
     }
 
@@ -96,16 +96,19 @@ public record AccessRequest(Principal principal, String action, String resource,
      *
      * @param needed how closely an Allow has to name the principal
      */
-    private Decision apply(Policy policy, Naming needed, Decision before) {
+    private Decision apply(Policy policy, PrincipalMatch needed, Decision before) {
         Decision decision = before;
-        List<Statement> statements = policy.statements();
+        List<PolicyStatement> statements = policy.statements();
         for (int i = 0; i < statements.size() && decision.effect() != Effect.EXPLICIT_DENY; i++) {
-            Statement statement = statements.get(i);
+            PolicyStatement statement = statements.get(i);
             boolean allows = statement.decision().allows();
             if (!(allows && decision.allows())
                     && statement.coversAction(this)
                     && statement.coversResource(this)
-                    && statement.naming(principal).compareTo(allows ? needed : Naming.ACCOUNT) >= 0
+                    && statement
+                                    .principalMatch(principal)
+                                    .compareTo(allows ? needed : PrincipalMatch.ACCOUNT)
+                            >= 0
                     && statement.unmetCondition(this) == null) {
                 decision = statement.decision();
             }
@@ -123,7 +126,7 @@ public record AccessRequest(Principal principal, String action, String resource,
         return action.equals("s3:GetObject") && resource.endsWith("*");
     }
 
-    boolean isOfOperators() {
+    boolean isOperatorAction() {
         return action.startsWith(OPERATORS_PREFIX);
     }
 }

@@ -22,13 +22,13 @@ record ArnReview(List<String> regions) {
             Pattern.compile(
                     "(us|eu|ap|sa|ca|me|af|il|mx|cn|eusc-de)(-gov|-iso[a-z]?)?-(central|(north|south)(east|west)?|east|west)-[1-9]");
 
-    Optional<String> faultOf(String text) {
+    Optional<String> problemOf(String text) {
         // A variable stands for any text.
         String[] parts = VARIABLE.matcher(text).replaceAll("*").split(":", 6);
         if (parts.length < 3 || isPattern(parts[2])) {
             return Optional.empty();
         }
-        Optional<String> fault =
+        Optional<String> problem =
                 parts[2].equals("dynamodb")
                         ? ofDynamoDb(parts)
                         : parts[2].equalsIgnoreCase("dynamodb")
@@ -38,12 +38,12 @@ record ArnReview(List<String> regions) {
                                                 .filter(_ -> !text.equals(text.strip()))
                                                 .or(() ->
                                                         parts.length > 3
-                                                                ? faultOfRegion(parts[3])
+                                                                ? problemOfRegion(parts[3])
                                                                 : Optional.empty())
                                         : IamNames.serviceMeantBy(parts[2])
                                                 .map(meant ->
                                                         "did you mean the service " + meant + "?");
-        return fault.map(it -> "'" + text + "' matches no ARN: " + it);
+        return problem.map(it -> "'" + text + "' matches no ARN: " + it);
     }
 
     private Optional<String> ofDynamoDb(String[] parts) {
@@ -77,7 +77,7 @@ record ArnReview(List<String> regions) {
                 && !regions.isEmpty()) {
             return Optional.of("it lacks a region, or * for all");
         }
-        return parts.length > 3 ? faultOfRegion(parts[3]) : Optional.empty();
+        return parts.length > 3 ? problemOfRegion(parts[3]) : Optional.empty();
     }
 
     private static boolean mayBeResource(String text) {
@@ -98,7 +98,7 @@ record ArnReview(List<String> regions) {
     }
 
     /** A policy may be meant for other regions too, so only a near miss is a mistake. */
-    Optional<String> faultOfRegion(String written) {
+    Optional<String> problemOfRegion(String written) {
         if (written.length() > REGION_LENGTH_MAX
                 || regions.stream()
                         .anyMatch(
@@ -117,7 +117,7 @@ record ArnReview(List<String> regions) {
         if (isPattern(text) || isSibling || OF_AWS.matcher(text).matches()) {
             return Optional.empty();
         }
-        return Misspelling.meant(text, regions)
+        return Misspelling.nearest(text, regions)
                 .map(meant -> "'%s' is no region; did you mean %s?".formatted(written, meant));
     }
 

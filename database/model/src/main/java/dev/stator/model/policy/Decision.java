@@ -33,7 +33,7 @@ public record Decision(Effect effect, Policy.Kind kind, String statement) {
             return "no " + policy() + " allows the " + request.action() + " action";
         }
         if (statement.isEmpty()) {
-            return request.isOfOperators()
+            return request.isOperatorAction()
                     ? "the key is an operator's"
                     : "a principal without policies has all rights in its account";
         }

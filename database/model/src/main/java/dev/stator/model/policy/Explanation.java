@@ -24,26 +24,28 @@ public record Explanation(SequencedMap<String, List<String>> keys, List<String> 
                 .filter(Objects::nonNull)
                 .flatMap(policy -> policy.statements().stream())
                 .filter(statement -> statement.coversAction(request))
-                .filter(statement -> statement.naming(request.principal()) != Statement.Naming.NONE)
+                .filter(statement ->
+                        statement.principalMatch(request.principal())
+                                != PolicyStatement.PrincipalMatch.NONE)
                 .forEach(statement -> explanation.add(statement, request));
         return explanation;
     }
 
-    private void add(Statement statement, AccessRequest request) {
+    private void add(PolicyStatement statement, AccessRequest request) {
         String label =
                 (statement.decision().allows() ? "Allow of " : "Deny of ")
                         + statement.decision().statement();
         List<ContextKey> consulted = new ArrayList<>();
         statement.resources().values().forEach(resource -> consulted.addAll(resource.keys()));
         if (statement.coversResource(request)) {
-            for (Condition condition : statement.conditions()) {
+            for (PolicyCondition condition : statement.conditions()) {
                 consulted.add(condition.key());
                 for (Object operand : condition.operands()) {
                     consulted.addAll(
                             operand instanceof Template template ? template.keys() : List.of());
                 }
             }
-            Condition unmet = statement.unmetCondition(request);
+            PolicyCondition unmet = statement.unmetCondition(request);
             if (unmet != null) {
                 unmatched.add(
                         label
@@ -53,7 +55,8 @@ public record Explanation(SequencedMap<String, List<String>> keys, List<String> 
                                 + unmet.key().name()
                                 + " is false");
             } else if (statement.decision().allows()
-                    && statement.naming(request.principal()) == Statement.Naming.ACCOUNT) {
+                    && statement.principalMatch(request.principal())
+                            == PolicyStatement.PrincipalMatch.ACCOUNT) {
                 unmatched.add(label + ": it names only the account");
             }
         } else {

@@ -34,6 +34,6 @@ public final class IamNames {
         }
         return word.contains("dynamo") || word.equals("ddb") || word.equals("streams")
                 ? Optional.of("dynamodb")
-                : Misspelling.meant(word.strip(), SERVICES);
+                : Misspelling.nearest(word.strip(), SERVICES);
     }
 }

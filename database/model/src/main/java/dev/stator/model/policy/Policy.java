@@ -9,7 +9,8 @@ import java.util.stream.Stream;
  * @param name says where it is from
  * @param warnings of what can never match, such as condition keys that Stator never sets
  */
-public record Policy(String name, Kind kind, List<String> warnings, List<Statement> statements) {
+public record Policy(
+        String name, Kind kind, List<String> warnings, List<PolicyStatement> statements) {
     public enum Kind {
         /** Above the largest of AWS's managed policies. */
         IDENTITY(262_144),
@@ -47,10 +48,11 @@ public record Policy(String name, Kind kind, List<String> warnings, List<Stateme
 
     /** Returns whether the operator compares dates or addresses, and the value is none. */
     public static boolean isNoDateOrAddress(String operator, String value) {
-        Operator known = Operator.of(operator);
+        ConditionOperator known = ConditionOperator.of(operator);
         return known != null
-                && (known.type() == Operator.Type.DATE || known.type() == Operator.Type.IP_ADDRESS)
-                && Condition.operand(known, value, null, false) == null;
+                && (known.type() == ConditionOperator.Type.DATE
+                        || known.type() == ConditionOperator.Type.IP_ADDRESS)
+                && PolicyCondition.operand(known, value, null, false) == null;
     }
 
     public long denies() {

@@ -1,7 +1,7 @@
 package dev.stator.model.policy;
 
 import dev.stator.model.policy.Policy.Kind;
-import dev.stator.model.policy.Statement.Element;
+import dev.stator.model.policy.PolicyStatement.Element;
 import dev.stator.model.policy.Template.Syntax;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,7 +35,7 @@ final class PolicyGrammar {
     private int characters;
 
     /** Why the present statement has no meaning. */
-    private @Nullable String flaw;
+    private @Nullable String problem;
 
     PolicyGrammar(String name, Kind kind) {
         this.name = name;
@@ -64,26 +64,26 @@ final class PolicyGrammar {
         if (list(written).isEmpty()) {
             throw new InvalidPolicy("Could not parse the policy: Statement is empty!", null);
         }
-        List<Statement> statements = new ArrayList<>();
+        List<PolicyStatement> statements = new ArrayList<>();
         int number = 0;
         for (Object each : list(written)) {
             int warned = warnings.size();
             Map<?, ?> ofStatement = object("A statement", each);
-            Statement statement = statement(ofStatement, ++number);
+            PolicyStatement statement = statement(ofStatement, ++number);
             if (warnings.size() > warned && isOfOtherServices(ofStatement)) {
                 while (warnings.size() > warned) {
                     warnings.removeLast();
                 }
             }
-            if (flaw == null) {
+            if (problem == null) {
                 statements.add(statement);
             } else if (kind == Kind.RESOURCE && statement.decision().allows()) {
                 // Earlier releases have accepted these, and to leave an Allow out lets nobody in.
-                warnings.add("Statement " + number + " allows nothing: " + flaw);
+                warnings.add("Statement " + number + " allows nothing: " + problem);
             } else {
-                throw new InvalidPolicy("Statement " + number + ": " + flaw, null);
+                throw new InvalidPolicy("Statement " + number + ": " + problem, null);
             }
-            flaw = null;
+            problem = null;
         }
         return new Policy(name, kind, List.copyOf(warnings), List.copyOf(statements));
     }
@@ -104,20 +104,20 @@ final class PolicyGrammar {
         return statement.get("Effect") instanceof String effect && effect.equalsIgnoreCase("Deny");
     }
 
-    private Statement statement(Map<?, ?> members, int number) {
+    private PolicyStatement statement(Map<?, ?> members, int number) {
         String id = "";
         Decision.Effect effect = null;
         Element<String> principals = null;
         Element<Template> actions = null;
         Element<Template> resources = null;
         Element<Template> anywhere = null;
-        List<Condition> conditions = List.of();
+        List<PolicyCondition> conditions = List.of();
         for (Map.Entry<?, ?> entry : members.entrySet()) {
             String member = String.valueOf(entry.getKey());
             Object value = entry.getValue();
             boolean isNegated = member.startsWith("Not");
             if (members.containsKey("Not" + member)) {
-                flaw = "it has both " + member + " and Not" + member;
+                problem = "it has both " + member + " and Not" + member;
             }
             switch (member) {
                 case "Sid" -> id = string(member, value);
@@ -141,7 +141,7 @@ final class PolicyGrammar {
             throw new InvalidPolicy("The Statement Ids in the policy are not unique", null);
         }
         String label = name + ", statement " + (id.isEmpty() ? number : id);
-        return new Statement(
+        return new PolicyStatement(
                 new Decision(required("Effect", effect), kind, label),
                 kind == Kind.RESOURCE ? required("Principal", principals) : null,
                 required("Action", actions),
@@ -176,32 +176,32 @@ final class PolicyGrammar {
         List<String> principals = new ArrayList<>();
         Map<?, ?> types = object(member, value);
         if (types.isEmpty()) {
-            flaw = member + " is empty";
+            problem = member + " is empty";
         }
         types.forEach((type, names) -> {
             List<String> arns = each(member, names, Principal::asArn);
             if ("AWS".equals(type)) {
                 principals.addAll(arns);
             } else if (!String.valueOf(type).matches("Service|Federated|CanonicalUser")) {
-                flaw = "invalid type of principal " + type;
+                problem = "invalid type of principal " + type;
             }
         });
         principals.stream()
                 .filter(PRINCIPAL.asMatchPredicate().negate())
-                .forEach(wrong -> flaw = "invalid principal " + wrong);
+                .forEach(wrong -> problem = "invalid principal " + wrong);
         return List.copyOf(principals);
     }
 
     private Template action(String text) {
         if (!text.equals("*") && text.indexOf(':') < 1) {
-            flaw = "the action " + text + " lacks the prefix of a service";
+            problem = "the action " + text + " lacks the prefix of a service";
         }
         return Template.of(text, Syntax.ACTION, null);
     }
 
     private Template resource(String text) {
         if (!text.equals("*") && !text.startsWith("arn:")) {
-            flaw = "the resource " + text + " is neither an ARN nor *";
+            problem = "the resource " + text + " is neither an ARN nor *";
         }
         // IAM completes an ARN that has fewer than six components with wildcards.
         boolean isIncomplete = text.split(":", 6).length < 6 && !text.endsWith("*");
@@ -215,10 +215,10 @@ final class PolicyGrammar {
         return resource(arn);
     }
 
-    private List<Condition> conditions(Map<?, ?> block, boolean isOfDeny) {
-        List<Condition> conditions = new ArrayList<>();
+    private List<PolicyCondition> conditions(Map<?, ?> block, boolean isOfDeny) {
+        List<PolicyCondition> conditions = new ArrayList<>();
         block.forEach((written, keys) -> {
-            Operator operator = Operator.of(counted(String.valueOf(written)));
+            ConditionOperator operator = ConditionOperator.of(counted(String.valueOf(written)));
             if (operator == null) {
                 throw new InvalidPolicy("Unknown condition operator " + written, null);
             }
@@ -228,30 +228,30 @@ final class PolicyGrammar {
                                 condition(
                                         operator, counted(String.valueOf(key)), values, isOfDeny)));
             } else {
-                flaw = written + " must be an object of condition keys";
+                problem = written + " must be an object of condition keys";
             }
         });
         return List.copyOf(conditions);
     }
 
-    private Condition condition(
-            Operator operator, String key, @Nullable Object values, boolean isOfDeny) {
+    private PolicyCondition condition(
+            ConditionOperator operator, String key, @Nullable Object values, boolean isOfDeny) {
         List<Object> operands = new ArrayList<>();
         for (Object value : list(values)) {
             if (!(value instanceof String || value instanceof Number || value instanceof Boolean)) {
-                flaw = "the values of " + key + " must be strings, numbers or booleans";
+                problem = "the values of " + key + " must be strings, numbers or booleans";
                 break;
             }
             String text = counted(value.toString());
-            Object operand = Condition.operand(operator, text, variables(), isOfDeny);
+            Object operand = PolicyCondition.operand(operator, text, variables(), isOfDeny);
             if (operand != null) {
                 operands.add(operand);
             }
-            if (operator.type() == Operator.Type.ARN && Condition.isShortArn(text)) {
+            if (operator.type() == ConditionOperator.Type.ARN && PolicyCondition.isShortArn(text)) {
                 operands.add(Template.of(text, Syntax.ARN, null)); // A tag may be just as short.
             }
         }
-        return new Condition(operator, key(key), List.copyOf(operands));
+        return new PolicyCondition(operator, key(key), List.copyOf(operands));
     }
 
     private @Nullable Function<String, ContextKey> variables() {
@@ -268,7 +268,7 @@ final class PolicyGrammar {
 
     private <T> List<T> each(String member, @Nullable Object value, Function<String, T> compile) {
         if (list(value).isEmpty()) {
-            flaw = member + " is empty";
+            problem = member + " is empty";
         }
         return list(value).stream().map(each -> compile.apply(string(member, each))).toList();
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param mistakes those that are so whoever the users are
  * @param denied the users and roles that each Deny names
  */
-public record PolicyReview(List<Mistake> mistakes, List<Denied> denied) {
+public record PolicyReview(List<PolicyMistake> mistakes, List<Denied> denied) {
     /**
      * Where a policy is in force.
      *
@@ -24,10 +24,11 @@ public record PolicyReview(List<Mistake> mistakes, List<Denied> denied) {
      * @param names ARNs of users and roles, as they are written
      * @param exempts whether the Deny holds for all but them
      */
-    public record Denied(String place, List<String> names, boolean exempts, boolean ignoresCase) {}
+    public record Denied(
+            String location, List<String> names, boolean exempts, boolean ignoresCase) {}
 
     /** The users and roles of the credentials. */
-    public interface Known {
+    public interface KnownPrincipals {
         /**
          * Tells whether a user, a role or a session of a role has that ARN, or a user that name.
          */
@@ -38,21 +39,21 @@ public record PolicyReview(List<Mistake> mistakes, List<Denied> denied) {
      * @param document one that {@link Policy#of} has accepted
      */
     public static PolicyReview of(Object document, Scope scope) {
-        return new Reviewer(scope).review(document);
+        return new PolicyReviewer(scope).review(document);
     }
 
     /** Returns the mistakes, up to a bound. */
-    public List<Mistake> among(Known known) {
-        Stream<Mistake> unknown =
+    public List<PolicyMistake> mistakesFor(KnownPrincipals known) {
+        Stream<PolicyMistake> unknown =
                 denied.stream()
                         .flatMap(deny -> mistakesOf(deny, known))
                         .distinct()
-                        .sorted(Comparator.comparing(Mistake::widens).reversed())
-                        .limit(Reviewer.MISTAKES_MAX);
+                        .sorted(Comparator.comparing(PolicyMistake::widens).reversed())
+                        .limit(PolicyReviewer.MISTAKES_MAX);
         return Stream.concat(mistakes.stream(), unknown).toList();
     }
 
-    private static Stream<Mistake> mistakesOf(Denied deny, Known known) {
+    private static Stream<PolicyMistake> mistakesOf(Denied deny, KnownPrincipals known) {
         List<String> unknown =
                 deny.names().stream().filter(name -> !known.has(name, deny.ignoresCase())).toList();
         if (deny.exempts() && unknown.size() < deny.names().size()) {
@@ -60,8 +61,8 @@ public record PolicyReview(List<Mistake> mistakes, List<Denied> denied) {
         }
         return unknown.stream()
                 .map(name ->
-                        new Mistake(
-                                deny.place(),
+                        new PolicyMistake(
+                                deny.location(),
                                 "it names %s, and the credentials have no such user or role"
                                         .formatted(name),
                                 !deny.exempts(),

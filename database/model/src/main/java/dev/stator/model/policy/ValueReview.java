@@ -44,10 +44,12 @@ record ValueReview(ArnReview arns) {
     }
 
     /**
-     * @param operand what {@link Condition#operand} has made of the text, which has no variable
+     * @param operand what {@link PolicyCondition#operand} has made of the text, which has no
+     *     variable
      */
-    Optional<String> faultOf(Operator operator, ConditionKey key, String text, Object operand) {
-        if (operator.type() == Operator.Type.NULL) {
+    Optional<String> problemOf(
+            ConditionOperator operator, ConditionKey key, String text, Object operand) {
+        if (operator.type() == ConditionOperator.Type.NULL) {
             return Optional.empty();
         }
         List<String> choices = choicesOf(key);
@@ -59,8 +61,8 @@ record ValueReview(ArnReview arns) {
         }
         boolean isPattern = ArnReview.isPattern(text);
         boolean takesPatterns =
-                operator.type() == Operator.Type.STRING_LIKE
-                        || operator.type() == Operator.Type.ARN;
+                operator.type() == ConditionOperator.Type.STRING_LIKE
+                        || operator.type() == ConditionOperator.Type.ARN;
         return switch (key) {
             case CURRENT_TIME, TOKEN_ISSUE_TIME, EPOCH_TIME -> ofTime(operator, key, text, operand);
             case SOURCE_IP -> ofAddress(operator, text);
@@ -80,8 +82,8 @@ record ValueReview(ArnReview arns) {
     }
 
     private static Optional<String> ofTime(
-            Operator operator, ConditionKey key, String text, Object operand) {
-        if (operator.type() == Operator.Type.NUMERIC && key != ConditionKey.EPOCH_TIME) {
+            ConditionOperator operator, ConditionKey key, String text, Object operand) {
+        if (operator.type() == ConditionOperator.Type.NUMERIC && key != ConditionKey.EPOCH_TIME) {
             return noValue(key, text, "; it needs an operator for dates");
         }
         return noValue(key, text, "; a number counts seconds")
@@ -90,13 +92,14 @@ record ValueReview(ArnReview arns) {
                                 && seconds.compareTo(EPOCH_SECONDS_MAX) > 0);
     }
 
-    private static Optional<String> ofAddress(Operator operator, String text) {
+    private static Optional<String> ofAddress(ConditionOperator operator, String text) {
         return Optional.of("'%s' needs the operator IpAddress".formatted(text))
-                .filter(_ -> operator.type() != Operator.Type.IP_ADDRESS && text.contains("/"));
+                .filter(_ ->
+                        operator.type() != ConditionOperator.Type.IP_ADDRESS && text.contains("/"));
     }
 
-    private Optional<String> ofName(Operator operator, ConditionKey key, String text) {
-        if (operator.type() == Operator.Type.ARN
+    private Optional<String> ofName(ConditionOperator operator, ConditionKey key, String text) {
+        if (operator.type() == ConditionOperator.Type.ARN
                 && key != ConditionKey.PRINCIPAL_ARN
                 && key != ConditionKey.FUNCTION_ARN) {
             return noValue(key, text, "; it needs an operator for strings")
@@ -104,8 +107,8 @@ record ValueReview(ArnReview arns) {
         }
         return switch (key) {
             case REQUESTED_REGION ->
-                    arns.faultOfRegion(
-                            operator.type() == Operator.Type.STRING_IGNORING_CASE
+                    arns.problemOfRegion(
+                            operator.type() == ConditionOperator.Type.STRING_IGNORING_CASE
                                     ? text.toLowerCase(Locale.ROOT)
                                     : text);
             case PRINCIPAL_ACCOUNT, RESOURCE_ACCOUNT, S3_RESOURCE_ACCOUNT ->

@@ -28,7 +28,7 @@ public record Encryption(@Nullable String keyArn, @Nullable Change change) {
     }
 
     /** When the change, if there is one, has taken place. */
-    public Encryption settled() {
+    public Encryption withChangeApplied() {
         return change == null ? this : with(change.keyArn);
     }
 }

@@ -133,35 +133,35 @@ public record GlobalTable(
      *     operator accepts that
      */
     @Withers
-    public record Former(
+    public record FormerReplicas(
             List<String> ids,
             long round,
             long seededMillis,
             List<Removal> removals,
             String endedBy,
             boolean isIncomplete)
-            implements GlobalTableFormerWithers {
+            implements GlobalTableFormerReplicasWithers {
         public static final int IDS_MAX = 32;
-        public static final Former NONE = new Former(List.of(), 0, 0);
+        public static final FormerReplicas NONE = new FormerReplicas(List.of(), 0, 0);
 
-        public Former {
+        public FormerReplicas {
             ids = List.copyOf(ids);
             removals = List.copyOf(removals);
         }
 
-        public Former(List<String> ids, long round, long seededMillis) {
+        public FormerReplicas(List<String> ids, long round, long seededMillis) {
             this(ids, round, seededMillis, List.of(), "", false);
         }
 
-        public Former with(String id, long presentRound) {
+        public FormerReplicas with(String id, long presentRound) {
             return withIds(appended(ids, id)).withRound(presentRound);
         }
 
-        public Former with(Removal removal) {
+        public FormerReplicas with(Removal removal) {
             return withRemovals(appended(withoutRemovalOf(removal.region()).removals, removal));
         }
 
-        public Former withoutRemovalOf(String region) {
+        public FormerReplicas withoutRemovalOf(String region) {
             return withRemovals(
                     removals.stream().filter(it -> !it.region().equals(region)).toList());
         }
@@ -214,19 +214,19 @@ public record GlobalTable(
     /**
      * What the partitions must know.
      *
-     * @param peerIds the replicas whose writes they take; none while a regional table keeps
+     * @param remoteIds the replicas whose writes they take; none while a regional table keeps
      *     versions
      */
-    public record Definition(String region, long round, List<String> peerIds) {
+    public record Definition(String region, long round, List<String> remoteIds) {
         /** Stands for the sender of the writes that an operator fetches from a removed region. */
         public static final String OPERATOR = "";
 
         public Definition {
-            peerIds = List.copyOf(peerIds);
+            remoteIds = List.copyOf(remoteIds);
         }
 
         public boolean takesWritesOf(String replicaId) {
-            return peerIds.contains(replicaId) || replicaId.equals(OPERATOR);
+            return remoteIds.contains(replicaId) || replicaId.equals(OPERATOR);
         }
     }
 
@@ -257,7 +257,7 @@ public record GlobalTable(
     }
 
     /** Returns whether no replica is being added or is leaving. */
-    public boolean isSettled() {
+    public boolean areAllActive() {
         return replicas.stream().allMatch(replica -> replica.status() == Status.ACTIVE);
     }
 
@@ -269,8 +269,8 @@ public record GlobalTable(
     /**
      * Returns whether this replica is so far behind a peer that the peer takes none of its writes.
      */
-    public boolean isRefusedBy(GlobalTable peer) {
-        return peer.round > round + 1;
+    public boolean isRefusedBy(GlobalTable remote) {
+        return remote.round > round + 1;
     }
 
     /** Returns whether this replica is leaving, and all its writes have reached the others. */
@@ -282,11 +282,11 @@ public record GlobalTable(
         return withReplicas(replicas.stream().map(change).toList());
     }
 
-    public List<Replica> peers() {
+    public List<Replica> remotes() {
         return replicas.stream().filter(replica -> !replica.region().equals(region)).toList();
     }
 
     public Definition definition() {
-        return new Definition(region, round, peers().stream().map(Replica::id).toList());
+        return new Definition(region, round, remotes().stream().map(Replica::id).toList());
     }
 }

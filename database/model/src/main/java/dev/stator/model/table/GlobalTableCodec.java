@@ -60,8 +60,8 @@ final class GlobalTableCodec {
         }
     }
 
-    static void writeFormer(FieldWriter writer, GlobalTable.Former former) {
-        if (former.equals(GlobalTable.Former.NONE)) {
+    static void writeFormer(FieldWriter writer, GlobalTable.FormerReplicas former) {
+        if (former.equals(GlobalTable.FormerReplicas.NONE)) {
             return;
         }
         FieldWriter fields =
@@ -94,12 +94,12 @@ final class GlobalTableCodec {
                 .bool("EndedHere", removal.hasEndedHere());
     }
 
-    static GlobalTable.Former readFormer(FieldReader table) {
+    static GlobalTable.FormerReplicas readFormer(FieldReader table) {
         if (!table.has(FORMER)) {
-            return GlobalTable.Former.NONE;
+            return GlobalTable.FormerReplicas.NONE;
         }
         FieldReader reader = table.record(FORMER);
-        return new GlobalTable.Former(
+        return new GlobalTable.FormerReplicas(
                 reader.strings("Ids"),
                 reader.number("Round"),
                 reader.number("Seeded"),
@@ -177,7 +177,7 @@ final class GlobalTableCodec {
                     new FieldWriter()
                             .string("Region", global.region())
                             .number("Round", global.round())
-                            .strings("PeerIds", global.peerIds()));
+                            .strings("PeerIds", global.remoteIds()));
         }
     }
 

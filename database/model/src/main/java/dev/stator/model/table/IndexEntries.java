@@ -152,11 +152,11 @@ public final class IndexEntries {
         }
         AttributesBuilder kept = new AttributesBuilder();
         if (vector != null) {
-            Bytes packed = vector.vectorOf(item);
-            if (packed == null) {
+            Bytes encoded = vector.vectorOf(item);
+            if (encoded == null) {
                 return Optional.empty();
             }
-            kept.put(vector.attribute(), new AttributeValue.B(packed));
+            kept.put(vector.attribute(), new AttributeValue.B(encoded));
             for (KeyAttribute attribute : vector.searchAttributes()) {
                 Optional.ofNullable(item.get(attribute.name()))
                         .ifPresent(value -> kept.put(attribute.name(), value));

@@ -6,16 +6,16 @@ import dev.stator.generator.Signed;
  * One epoch in the archive of another cluster, or one that this cluster has left. This cluster
  * reads it, and never changes it.
  *
- * @param place a directory, or {@code s3://BUCKET/PREFIX}
+ * @param location a directory, or {@code s3://BUCKET/PREFIX}
  * @param cluster the identifier of the cluster that has written it
  */
-public record OldEpoch(String place, String cluster, @Signed long epoch) {
+public record OldEpoch(String location, String cluster, @Signed long epoch) {
     /** Stands between a bucket and its endpoint in a place that the cluster has recorded itself. */
     public static final String AT = " at ";
 
     FieldWriter write() {
         return new FieldWriter()
-                .string("Place", place)
+                .string("Place", location)
                 .string("Cluster", cluster)
                 .number("Epoch", epoch);
     }

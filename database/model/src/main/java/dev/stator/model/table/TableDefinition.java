@@ -32,7 +32,7 @@ public record TableDefinition(
 
     public static TableDefinition of(TableDescriptor table) {
         GlobalTable global = table.settings().global();
-        GlobalTable.Former former = table.settings().former();
+        GlobalTable.FormerReplicas former = table.settings().former();
         return new TableDefinition(
                 table.schema(),
                 table.settings().stream(),

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * answers and what requests are routed by. Kept in the system group.
  *
  * @param partitions in the order of their ranges, which cover all keys without gap or overlap;
- *     empty until the table has them, and in its {@link #outline}
+ *     empty until the table has them, and in its {@link #header}
  */
 @Withers
 public record TableDescriptor(
@@ -68,7 +68,7 @@ public record TableDescriptor(
     }
 
     /** Returns the status that admits changes. It includes those of a global table's replicas. */
-    public TableStatus shownStatus() {
+    public TableStatus effectiveStatus() {
         GlobalTable global = settings.global();
         if (global == null) {
             return isNewReplica() && status != TableStatus.DELETING ? TableStatus.CREATING : status;
@@ -76,21 +76,21 @@ public record TableDescriptor(
         return switch (global.own().status()) {
             case CREATING -> TableStatus.CREATING;
             case DELETING -> TableStatus.DELETING;
-            case ACTIVE, DISASSOCIATING -> global.isSettled() ? status : TableStatus.UPDATING;
+            case ACTIVE, DISASSOCIATING -> global.areAllActive() ? status : TableStatus.UPDATING;
         };
     }
 
     /** Returns the status in descriptions. It also tells of other regions, and refuses nothing. */
     public TableStatus describedStatus() {
         GlobalTable global = settings.global();
-        TableStatus shown = shownStatus();
-        if (global == null || shown != TableStatus.ACTIVE) {
-            return shown;
+        TableStatus effective = effectiveStatus();
+        if (global == null || effective != TableStatus.ACTIVE) {
+            return effective;
         }
         if (global.own().fault() == GlobalTable.Fault.REFUSED) {
             return TableStatus.REPLICATION_NOT_AUTHORIZED;
         }
-        return global.isChangeUnderWay() ? TableStatus.UPDATING : shown;
+        return global.isChangeUnderWay() ? TableStatus.UPDATING : effective;
     }
 
     /** Returns whether clients may read and write items. */
@@ -119,7 +119,7 @@ public record TableDescriptor(
     }
 
     /** The same without partitions, its own or those of its indexes: what a router needs. */
-    public TableDescriptor outline() {
+    public TableDescriptor header() {
         return withPartitions(_ -> List.of());
     }
 

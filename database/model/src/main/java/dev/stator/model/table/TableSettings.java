@@ -31,7 +31,7 @@ public record TableSettings(
         @Nullable Restore restore,
         @Nullable Restored restored,
         @Nullable GlobalTable global,
-        GlobalTable.Former former,
+        GlobalTable.FormerReplicas former,
         SequencedMap<String, Insights> insights,
         PolicyRevisions policies)
         implements TableSettingsWithers {
@@ -53,7 +53,7 @@ public record TableSettings(
                 null,
                 null,
                 null,
-                GlobalTable.Former.NONE,
+                GlobalTable.FormerReplicas.NONE,
                 new LinkedHashMap<>(),
                 PolicyRevisions.NONE);
     }

@@ -59,7 +59,7 @@ public record Throughput(
     }
 
     /** What is warm of a new table without being asked for. */
-    public ProvisionedThroughput warmUnasked() {
+    public ProvisionedThroughput defaultWarm() {
         return provisioned.equals(ProvisionedThroughput.NONE) ? WARM_ON_DEMAND : provisioned;
     }
 

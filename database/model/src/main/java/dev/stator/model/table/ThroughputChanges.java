@@ -20,7 +20,7 @@ public record ThroughputChanges(
         @Signed int leftAfterDecrease) {
     public static final ThroughputChanges NONE = new ThroughputChanges(null, null, 0, 0);
 
-    private static final int MAX_DECREASES_AT_HAND = 4;
+    private static final int MAX_AVAILABLE_DECREASES = 4;
     private static final long HOUR_MILLIS = 3_600_000;
     private static final long DAY_MILLIS = 24 * HOUR_MILLIS;
 
@@ -30,9 +30,9 @@ public record ThroughputChanges(
     }
 
     /** How many decreases are possible now. */
-    public int decreasesAtHand(long nowMillis) {
+    public int availableDecreases(long nowMillis) {
         if (lastDecreaseMillis == null || !decreasedOnDayOf(nowMillis)) {
-            return MAX_DECREASES_AT_HAND;
+            return MAX_AVAILABLE_DECREASES;
         }
         boolean hourAgo = nowMillis - lastDecreaseMillis >= HOUR_MILLIS;
         return leftAfterDecrease == 0 && hourAgo ? 1 : leftAfterDecrease;
@@ -56,13 +56,13 @@ public record ThroughputChanges(
                 nowMillis, lastDecreaseMillis, decreasesThatDay, leftAfterDecrease);
     }
 
-    /** Only where {@link #decreasesAtHand} says so. */
+    /** Only where {@link #availableDecreases} says so. */
     public ThroughputChanges decreased(long nowMillis) {
-        int atHand = decreasesAtHand(nowMillis);
-        if (atHand == 0) {
+        int available = availableDecreases(nowMillis);
+        if (available == 0) {
             throw new IllegalStateException("no decrease at hand");
         }
         return new ThroughputChanges(
-                lastIncreaseMillis, nowMillis, decreasesToday(nowMillis) + 1, atHand - 1);
+                lastIncreaseMillis, nowMillis, decreasesToday(nowMillis) + 1, available - 1);
     }
 }

@@ -54,7 +54,7 @@ public record VectorSchema(
         }
         return item.get(attribute) instanceof AttributeValue.L(var elements)
                         && elements.size() == dimensions
-                ? Vectors.pack(elements)
+                ? Vectors.encode(elements)
                 : null;
     }
 

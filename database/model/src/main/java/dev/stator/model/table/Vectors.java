@@ -54,7 +54,7 @@ public final class Vectors {
     }
 
     /** Returns null unless each element is a number in the range of floats. */
-    public static @Nullable Bytes pack(List<AttributeValue> elements) {
+    public static @Nullable Bytes encode(List<AttributeValue> elements) {
         float[] vector = new float[elements.size()];
         for (int i = 0; i < vector.length; i++) {
             vector[i] = toFloat(elements, i);
@@ -62,15 +62,15 @@ public final class Vectors {
                 return null;
             }
         }
-        ByteBuffer packed =
+        ByteBuffer encoded =
                 ByteBuffer.allocate(Float.BYTES * vector.length).order(ByteOrder.LITTLE_ENDIAN);
-        packed.asFloatBuffer().put(vector);
-        return Bytes.wrap(packed.array());
+        encoded.asFloatBuffer().put(vector);
+        return Bytes.wrap(encoded.array());
     }
 
-    public static float[] unpack(Bytes packed) {
-        float[] vector = new float[packed.size() / Float.BYTES];
-        ByteBuffer.wrap(packed.unsafeArray())
+    public static float[] decode(Bytes encoded) {
+        float[] vector = new float[encoded.size() / Float.BYTES];
+        ByteBuffer.wrap(encoded.unsafeArray())
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .asFloatBuffer()
                 .get(vector);

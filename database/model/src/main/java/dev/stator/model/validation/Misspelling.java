@@ -18,7 +18,7 @@ public final class Misspelling {
     /**
      * The known word that is nearest, if one is near; case, dashes and underscores do not count.
      */
-    public static Optional<String> meant(String typed, Collection<String> known) {
+    public static Optional<String> nearest(String typed, Collection<String> known) {
         String word = plain(typed);
         if (word.length() < 2 || word.length() > LENGTH_MAX) {
             return Optional.empty();

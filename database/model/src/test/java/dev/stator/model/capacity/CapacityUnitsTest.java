@@ -66,16 +66,16 @@ class CapacityUnitsTest {
     @Test
     void partsAddUp() {
         ConsumedCapacity consumed =
-                ConsumedCapacity.ofTable("t", Capacity.write(2))
-                        .plusGlobalIndex("g", Capacity.write(1))
-                        .plusLocalIndex("l", Capacity.write(3));
-        ConsumedCapacity sum = consumed.plus(consumed).plusTable(Capacity.read(0.5));
-        assertThat(sum.table()).isEqualTo(new Capacity(0.5, 4));
-        assertThat(sum.globalIndexes()).isEqualTo(Map.of("g", Capacity.write(2)));
-        assertThat(sum.localIndexes()).isEqualTo(Map.of("l", Capacity.write(6)));
-        assertThat(sum.total()).isEqualTo(new Capacity(0.5, 12));
+                ConsumedCapacity.ofTable("t", ReadWriteUnits.write(2))
+                        .plusGlobalIndex("g", ReadWriteUnits.write(1))
+                        .plusLocalIndex("l", ReadWriteUnits.write(3));
+        ConsumedCapacity sum = consumed.plus(consumed).plusTable(ReadWriteUnits.read(0.5));
+        assertThat(sum.table()).isEqualTo(new ReadWriteUnits(0.5, 4));
+        assertThat(sum.globalIndexes()).isEqualTo(Map.of("g", ReadWriteUnits.write(2)));
+        assertThat(sum.localIndexes()).isEqualTo(Map.of("l", ReadWriteUnits.write(6)));
+        assertThat(sum.total()).isEqualTo(new ReadWriteUnits(0.5, 12));
         assertThat(sum.total().total()).isEqualTo(12.5);
-        assertThat(ConsumedCapacity.none("t").total()).isEqualTo(Capacity.NONE);
+        assertThat(ConsumedCapacity.none("t").total()).isEqualTo(ReadWriteUnits.NONE);
     }
 
     private static IndexEntry entry(String key, int size) {

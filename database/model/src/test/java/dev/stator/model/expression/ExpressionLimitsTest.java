@@ -56,7 +56,7 @@ class ExpressionLimitsTest {
                         + " size;");
         assertThatThrownBy(() ->
                         ExpressionParser.parseFilter(
-                                "x".repeat(4097), Sample.context().tellingSizes()))
+                                "x".repeat(4097), Sample.context().reportingSizes()))
                 .hasMessageEndingWith("allowed size; expression size: 4097");
         assertThat(ExpressionParser.parseProjection("x".repeat(4096), Sample.context()).paths())
                 .hasSize(1);

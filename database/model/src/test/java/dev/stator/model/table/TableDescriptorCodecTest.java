@@ -176,7 +176,7 @@ class TableDescriptorCodecTest {
                 null,
                 null,
                 null,
-                GlobalTable.Former.NONE,
+                GlobalTable.FormerReplicas.NONE,
                 new LinkedHashMap<>(),
                 new PolicyRevisions(9, 8, 7, -6));
     }

@@ -57,26 +57,26 @@ class TableRulesTest {
         long midnight = Instant.parse("2026-11-22T00:00:00Z").toEpochMilli();
         long hour = 3_600_000;
         ThroughputChanges changes = ThroughputChanges.NONE;
-        assertThat(changes.decreasesAtHand(midnight)).isEqualTo(4);
+        assertThat(changes.availableDecreases(midnight)).isEqualTo(4);
         for (int i = 0; i < 4; i++) {
             changes = changes.decreased(midnight + i);
         }
         ThroughputChanges spent = changes;
-        assertThat(spent.decreasesAtHand(midnight + hour + 2)).isZero();
+        assertThat(spent.availableDecreases(midnight + hour + 2)).isZero();
         assertThat(spent.nextDecreaseMillis(midnight + hour)).isEqualTo(midnight + hour + 3);
         assertThatThrownBy(() -> spent.decreased(midnight + hour - 1))
                 .isInstanceOf(IllegalStateException.class);
-        assertThat(spent.decreasesAtHand(midnight + hour + 3)).isEqualTo(1);
-        assertThat(spent.decreasesAtHand(midnight + 9 * hour)).isEqualTo(1);
+        assertThat(spent.availableDecreases(midnight + hour + 3)).isEqualTo(1);
+        assertThat(spent.availableDecreases(midnight + 9 * hour)).isEqualTo(1);
         ThroughputChanges again = spent.decreased(midnight + 9 * hour);
-        assertThat(again.decreasesAtHand(midnight + 10 * hour - 1)).isZero();
+        assertThat(again.availableDecreases(midnight + 10 * hour - 1)).isZero();
         ThroughputChanges late = again.decreased(midnight + 24 * hour - 1);
         assertThat(late.nextDecreaseMillis(midnight + 24 * hour - 1))
                 .as("a new day begins before the hour is over")
                 .isEqualTo(midnight + 24 * hour);
         assertThat(spent.decreasesToday(midnight + 9 * hour)).isEqualTo(4);
         assertThat(spent.decreasesToday(midnight + 24 * hour)).isZero();
-        assertThat(spent.decreasesAtHand(midnight + 24 * hour)).isEqualTo(4);
+        assertThat(spent.availableDecreases(midnight + 24 * hour)).isEqualTo(4);
     }
 
     @Test
@@ -84,7 +84,7 @@ class TableRulesTest {
         long midnight = Instant.parse("2026-11-22T00:00:00Z").toEpochMilli();
         ThroughputChanges changes = ThroughputChanges.NONE;
         for (long now = midnight; now < midnight + 86_400_000; now += 60_000) {
-            while (changes.decreasesAtHand(now) > 0) {
+            while (changes.availableDecreases(now) > 0) {
                 changes = changes.decreased(now);
             }
         }

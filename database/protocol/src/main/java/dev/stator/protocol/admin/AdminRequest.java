@@ -9,8 +9,8 @@ import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.ForwardedCall;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.NodeCall;
-import dev.stator.model.admin.WatchCall;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.protocol.archive.Backup;
@@ -19,7 +19,7 @@ import dev.stator.protocol.archive.ClusterRestore;
 import dev.stator.protocol.availability.HistoryQuery;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.ReplicaChange;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.scrub.ScrubOrder;
 import dev.stator.protocol.streams.StreamName;
@@ -145,25 +145,25 @@ public sealed interface AdminRequest extends RequestScope {
 
     /** Adds an event that only one node has seen to those of the cluster. */
     @Tag(value = 26, since = FeatureLevel.HEALTH)
-    record NoteEvent(String text) implements AboutNodes {}
+    record RecordEvent(String text) implements AboutNodes {}
 
     /** A question that each node answers for itself, whether or not its auto-admin leads. */
     sealed interface ToEachNode extends AboutNodes, ReadOnly {}
 
     /** A question that the watch of each process answers. No role of a node gets it. */
-    sealed interface ToEachWatch extends ToEachNode {}
+    sealed interface ToEachMonitor extends ToEachNode {}
 
-    @Tag(value = 110, since = FeatureLevel.WATCH)
-    record DescribeHistory(HistoryQuery query) implements ToEachWatch {}
+    @Tag(value = 110, since = FeatureLevel.MONITOR)
+    record DescribeHistory(HistoryQuery query) implements ToEachMonitor {}
 
     /** Carries an operator's call to the processes. */
     @Transparent({
-        WatchCall.ListAlarms.class,
-        WatchCall.DescribeNodeMetrics.class,
-        WatchCall.DescribeTableMetrics.class,
-        WatchCall.DescribeDiagnostics.class
+        MonitorCall.ListAlarms.class,
+        MonitorCall.DescribeNodeMetrics.class,
+        MonitorCall.DescribeTableMetrics.class,
+        MonitorCall.DescribeDiagnostics.class
     })
-    record ForwardedToWatch(WatchCall.ToProcess call) implements ToEachWatch {}
+    record ForwardedToMonitor(MonitorCall.ToProcess call) implements ToEachMonitor {}
 
     /** Asks a node for the numbers of its replicas. */
     @Tag(value = 24, since = FeatureLevel.HEALTH)
@@ -257,15 +257,18 @@ public sealed interface AdminRequest extends RequestScope {
     }
 
     /** A request about exports or imports. Its answer lists them. */
-    sealed interface AboutTransfers extends AdminRequest {}
+    sealed interface AboutImportExports extends AdminRequest {}
 
     /**
      * @param table the source of an export, or the table that an import creates
      */
     @Tag(value = 70, since = FeatureLevel.RESTORES)
-    record StartTransfer(
-            TableDescriptor table, String region, Optional<String> clientToken, TransferSpec spec)
-            implements AboutTransfers {
+    record StartImportExport(
+            TableDescriptor table,
+            String region,
+            Optional<String> clientToken,
+            ImportExportSpec spec)
+            implements AboutImportExports {
         @Override
         public List<String> tableNames() {
             return List.of(table.name());
@@ -279,14 +282,14 @@ public sealed interface AdminRequest extends RequestScope {
      * @param beforeId only lower identifiers are listed
      */
     @Tag(value = 71, since = FeatureLevel.RESTORES)
-    record ListTransfers(
+    record ListImportExports(
             String accountId,
-            TransferSpec.Kind kind,
+            ImportExportSpec.Kind kind,
             Optional<String> tableName,
             Optional<String> name,
             long beforeId,
             int limit)
-            implements AboutTransfers, ReadOnly {
+            implements AboutImportExports, ReadOnly {
         @Override
         public List<String> tableNames() {
             return tableName.stream().toList();

@@ -6,7 +6,7 @@ import dev.stator.generator.Tag;
 import dev.stator.generator.Transparent;
 import dev.stator.model.Bytes;
 import dev.stator.model.admin.ControlCall;
-import dev.stator.model.admin.WatchCall.RunningProcess;
+import dev.stator.model.admin.MonitorCall.RunningProcess;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.alarms.Alarm;
@@ -15,7 +15,7 @@ import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.archive.ClusterRestore;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.GlobalTableState;
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.partitions.HeatMap;
@@ -39,7 +39,7 @@ import java.util.SequencedMap;
 public sealed interface AdminResponse {
 
     /** An encoded {@link dev.stator.protocol.availability.NodeHistory}. */
-    @Tag(value = 110, since = FeatureLevel.WATCH)
+    @Tag(value = 110, since = FeatureLevel.MONITOR)
     record History(Bytes encoded) implements AdminResponse {}
 
     /** The report is empty if the node that was asked for is not of this process. */
@@ -53,7 +53,7 @@ public sealed interface AdminResponse {
             implements AdminResponse {}
 
     /** The alarms of a process that fire, and those that have ended lately. */
-    @Tag(value = 111, since = FeatureLevel.WATCH)
+    @Tag(value = 111, since = FeatureLevel.MONITOR)
     record Alarms(String node, List<Alarm> alarms) implements AdminResponse {
         public Alarms {
             alarms = List.copyOf(alarms);
@@ -143,9 +143,9 @@ public sealed interface AdminResponse {
     record ClusterPlan(ClusterRestore.Answer answer) implements AdminResponse {}
 
     @Tag(value = 70, since = FeatureLevel.RESTORES)
-    record Transfers(List<Transfer> transfers, boolean more) implements AdminResponse {
-        public Transfers {
-            transfers = List.copyOf(transfers);
+    record ImportExports(List<ImportExport> importExports, boolean more) implements AdminResponse {
+        public ImportExports {
+            importExports = List.copyOf(importExports);
         }
     }
 
@@ -214,12 +214,12 @@ public sealed interface AdminResponse {
     /**
      * The replicas of one node.
      *
-     * @param whole those that have all that their role needs: of a log replica, the log
+     * @param intact those that have all that their role needs: of a log replica, the log
      * @param damaged those with damage, and those that have stopped
      * @param leads those that lead and hold a lease
      */
     @Tag(value = 18, since = FeatureLevel.HEALTH)
-    record ReplicaCounts(int replicas, int whole, int damaged, int leads)
+    record ReplicaCounts(int replicas, int intact, int damaged, int leads)
             implements AdminResponse {}
 
     /** The replicas that a node has of the groups that it was asked for. */

@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * A node, and what is known of it at present.
  *
- * @param away it answers nothing
+ * @param isDown it answers nothing
  * @param replicas that it has, or is to have
  * @param leads of so many groups
  * @param usage empty where it has not told it lately
  */
 public record NodeReport(
-        ClusterNode node, boolean away, int replicas, int leads, Optional<NodeUsage> usage) {}
+        ClusterNode node, boolean isDown, int replicas, int leads, Optional<NodeUsage> usage) {}

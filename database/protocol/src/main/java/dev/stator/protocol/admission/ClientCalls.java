@@ -2,7 +2,7 @@ package dev.stator.protocol.admission;
 
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message.PartitionAnswer;
@@ -83,8 +83,8 @@ public final class ClientCalls {
     }
 
     /** The calls of one account and kind. Its other calls pass them while their window is full. */
-    private static final class Lane {
-        final Queue<Waiting> waiting = new ArrayDeque<>();
+    private static final class CallQueue {
+        final Queue<QueuedCall> waiting = new ArrayDeque<>();
 
         long windowNanos;
 
@@ -93,34 +93,34 @@ public final class ClientCalls {
          */
         long expectedNanos;
 
-        Lane(long expectedNanos) {
+        CallQueue(long expectedNanos) {
             this.expectedNanos = expectedNanos;
         }
 
         /** Returns the number of the call that could begin now; the highest one if none could. */
         long nextNumber() {
-            Waiting first = waiting.peek();
+            QueuedCall first = waiting.peek();
             return first == null || windowNanos >= WINDOW_NANOS ? Long.MAX_VALUE : first.number();
         }
     }
 
     private final class Account {
-        final FairQueue<Account>.Flow flow;
-        final Lane gets = new Lane(0);
-        final Lane pages = new Lane(WINDOW_NANOS / 8);
-        final Lane writes = new Lane(0);
+        final FairQueue<Account>.SubQueue share;
+        final CallQueue gets = new CallQueue(0);
+        final CallQueue pages = new CallQueue(WINDOW_NANOS / 8);
+        final CallQueue writes = new CallQueue(0);
         int waiting;
         long waitingBytes;
 
         Account(long number) {
-            flow = queue.newFlow(this, number == Waiter.JOBS ? JOBS_PART : 1);
+            share = queue.newSubQueue(this, number == Tenant.JOBS ? JOBS_PART : 1);
         }
 
         boolean isIdle() {
             return waiting == 0 && gets.windowNanos + pages.windowNanos + writes.windowNanos == 0;
         }
 
-        Lane laneOf(PartitionRequest<?> request) {
+        CallQueue queueOf(PartitionRequest<?> request) {
             return switch (request) {
                 case PartitionRequest.Write _,
                         PartitionRequest.WriteBatch _,
@@ -134,40 +134,44 @@ public final class ClientCalls {
             };
         }
 
-        Lane nextLane() {
-            Lane reads = pages.nextNumber() < gets.nextNumber() ? pages : gets;
+        CallQueue nextQueue() {
+            CallQueue reads = pages.nextNumber() < gets.nextNumber() ? pages : gets;
             return reads.nextNumber() < writes.nextNumber() ? reads : writes;
         }
 
-        void tellQueue() {
-            flow.setReady(nextLane().nextNumber() != Long.MAX_VALUE);
+        void updateReadiness() {
+            share.setReady(nextQueue().nextNumber() != Long.MAX_VALUE);
         }
     }
 
     /**
      * @param number rises in the order of arrival
      */
-    private record Waiting(long number, Arrival arrival) {}
+    private record QueuedCall(long number, Arrival arrival) {}
 
     private record CallName(Address caller, long callId) {}
 
-    private record Begun(
-            Account account, Lane lane, long costNanos, long inWindowNanos, long atNanos) {
+    private record StartedCall(
+            Account account,
+            CallQueue callQueue,
+            long costNanos,
+            long inWindowNanos,
+            long atNanos) {
         void leaveWindow() {
-            lane.windowNanos -= inWindowNanos;
-            account.tellQueue();
+            callQueue.windowNanos -= inWindowNanos;
+            account.updateReadiness();
         }
     }
 
-    private final Shares memory;
+    private final FairShares memory;
     private final Consumer<Envelope> sender;
     private final FairQueue<Account> queue = new FairQueue<>();
     private final TrackedAccounts<Account> accounts =
             new TrackedAccounts<>(Account::new, Account::isIdle);
-    private final Company company = new Company();
+    private final Contention contention = new Contention();
 
     /** The calls in the windows of all accounts; the oldest come first. */
-    private final SequencedMap<CallName, Begun> begun = new LinkedHashMap<>();
+    private final SequencedMap<CallName, StartedCall> started = new LinkedHashMap<>();
 
     private @Nullable Account lastCharged;
     private long arrivals;
@@ -179,19 +183,19 @@ public final class ClientCalls {
     private long refused;
 
     /**
-     * @param bytesMax of the calls that wait; accounts share them by {@link Shares}
+     * @param bytesMax of the calls that wait; accounts share them by {@link FairShares}
      * @param sender takes the refusals
      */
     public ClientCalls(long bytesMax, Consumer<Envelope> sender) {
-        this.memory = new Shares(bytesMax);
+        this.memory = new FairShares(bytesMax);
         this.sender = sender;
     }
 
     /** Queues a call that has a deadline, or refuses it for lack of memory. */
     public void add(Arrival arrival) {
-        long number = arrival.call().waiter().account();
-        if (number != Waiter.PROBES) {
-            company.see(number, arrival.atNanos());
+        long number = arrival.call().tenant().account();
+        if (number != Tenant.PROBES) {
+            contention.onUse(number, arrival.atNanos());
         }
         Account account = accounts.of(number);
         // The last call that is taken may exceed the bound, so that no call is too large for it.
@@ -204,8 +208,8 @@ public final class ClientCalls {
         holders += account.waiting++ == 0 ? 1 : 0;
         account.waitingBytes += arrival.memoryBytes();
         waitingBytes += arrival.memoryBytes();
-        account.laneOf(arrival.call().request()).waiting.add(new Waiting(arrivals++, arrival));
-        account.tellQueue();
+        account.queueOf(arrival.call().request()).waiting.add(new QueuedCall(arrivals++, arrival));
+        account.updateReadiness();
     }
 
     /** Whether {@link #next} has anything to do. */
@@ -225,13 +229,13 @@ public final class ClientCalls {
         if (account == null) {
             return null;
         }
-        Envelope call = take(account, account.nextLane(), nowNanos);
-        account.tellQueue();
+        Envelope call = take(account, account.nextQueue(), nowNanos);
+        account.updateReadiness();
         return call;
     }
 
-    private @Nullable Envelope take(Account account, Lane lane, long nowNanos) {
-        Arrival arrival = lane.waiting.remove().arrival();
+    private @Nullable Envelope take(Account account, CallQueue callQueue, long nowNanos) {
+        Arrival arrival = callQueue.waiting.remove().arrival();
         holders -= --account.waiting == 0 ? 1 : 0;
         account.waitingBytes -= arrival.memoryBytes();
         waitingBytes -= arrival.memoryBytes();
@@ -243,37 +247,37 @@ public final class ClientCalls {
                     arrival.refusal(waitedMillis > SHORT_WAIT_MILLIS ? OVERLOADED : TOO_LATE));
             return null;
         }
-        if (company.isShared()) {
-            charge(account, lane, arrival, nowNanos);
+        if (contention.isShared()) {
+            charge(account, callQueue, arrival, nowNanos);
         }
         return waitedMillis <= 0 ? arrival.envelope() : afterWait(arrival, (int) waitedMillis);
     }
 
     private static Envelope afterWait(Arrival arrival, int waitedMillis) {
-        Waiter waiter = arrival.call().waiter();
-        Waiter later = new Waiter(waiter.account(), waiter.timeLeftMillis() - waitedMillis);
+        Tenant tenant = arrival.call().tenant();
+        Tenant later = new Tenant(tenant.account(), tenant.timeLeftMillis() - waitedMillis);
         return new Envelope(
                 arrival.envelope().from(), arrival.envelope().to(), arrival.call().with(later));
     }
 
-    private void charge(Account account, Lane lane, Arrival arrival, long nowNanos) {
+    private void charge(Account account, CallQueue callQueue, Arrival arrival, long nowNanos) {
         long costNanos = CallCost.of(arrival.call().request(), arrival.wireBytes());
         CallName name = new CallName(arrival.envelope().from(), arrival.call().callId());
         // A read that waits for a record does no work meanwhile.
         boolean waits =
                 arrival.call().request() instanceof PartitionRequest.ReadChanges read
                         && read.waits();
-        Begun call =
-                new Begun(
+        StartedCall call =
+                new StartedCall(
                         account,
-                        lane,
+                        callQueue,
                         costNanos,
-                        waits ? 0 : Math.max(costNanos, lane.expectedNanos),
+                        waits ? 0 : Math.max(costNanos, callQueue.expectedNanos),
                         nowNanos);
-        if (begun.putIfAbsent(name, call) == null) {
-            lane.windowNanos += call.inWindowNanos();
+        if (started.putIfAbsent(name, call) == null) {
+            callQueue.windowNanos += call.inWindowNanos();
         }
-        account.flow.charge(costNanos);
+        account.share.charge(costNanos);
         lastCharged = account;
     }
 
@@ -285,23 +289,23 @@ public final class ClientCalls {
     /** The shard took this time to begin the call that {@link #next} has just returned. */
     public void took(long nanos) {
         if (lastCharged != null) {
-            lastCharged.flow.charge(Math.clamp(nanos, 0, MEASURED_NANOS_MAX));
+            lastCharged.share.charge(Math.clamp(nanos, 0, MEASURED_NANOS_MAX));
         }
     }
 
     /** The shard sends a message, which may be the answer to a call. */
-    public void leaving(Envelope envelope) {
-        if (begun.isEmpty() || !(envelope.message() instanceof PartitionAnswer answer)) {
+    public void onSend(Envelope envelope) {
+        if (started.isEmpty() || !(envelope.message() instanceof PartitionAnswer answer)) {
             return;
         }
-        Begun call = begun.remove(new CallName(envelope.to(), answer.callId()));
+        StartedCall call = started.remove(new CallName(envelope.to(), answer.callId()));
         if (call != null) {
             long costNanos = CallCost.of(answer.response());
-            call.account().flow.charge(Math.max(0, costNanos - call.costNanos()));
-            Lane lane = call.lane();
-            if (lane.equals(call.account().pages) && costNanos > 0) {
+            call.account().share.charge(Math.max(0, costNanos - call.costNanos()));
+            CallQueue callQueue = call.callQueue();
+            if (callQueue.equals(call.account().pages) && costNanos > 0) {
                 // A long page counts at once, and is forgotten slowly.
-                lane.expectedNanos = Math.max(costNanos, lane.expectedNanos / 8 * 7);
+                callQueue.expectedNanos = Math.max(costNanos, callQueue.expectedNanos / 8 * 7);
             }
             call.leaveWindow();
         }
@@ -309,9 +313,9 @@ public final class ClientCalls {
 
     /** Lets time pass. */
     public void onTick(long nowNanos) {
-        while (!begun.isEmpty()
-                && nowNanos - begun.firstEntry().getValue().atNanos() >= IN_WINDOW_NANOS_MAX) {
-            begun.pollFirstEntry().getValue().leaveWindow();
+        while (!started.isEmpty()
+                && nowNanos - started.firstEntry().getValue().atNanos() >= IN_WINDOW_NANOS_MAX) {
+            started.pollFirstEntry().getValue().leaveWindow();
         }
     }
 

@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FairQueue<T> {
     /** The flows that were ready when they were last looked at. */
-    private final PriorityQueue<Flow> listed = new PriorityQueue<>(this::compare);
+    private final PriorityQueue<SubQueue> listed = new PriorityQueue<>(this::compare);
 
-    private long servedPosition;
+    private long servedTime;
     private long turns;
 
     /** The place of one account in the queue. */
-    public final class Flow {
+    public final class SubQueue {
         private final T source;
         private final int costFactor;
-        private long position = servedPosition;
+        private long virtualTime = servedTime;
         private boolean isReady;
         private boolean isListed;
 
         /** Its place among the listed flows. A charge leaves it too early, never too late. */
-        private long listedPosition;
+        private long listedTime;
 
         private long listedTurn;
 
-        private Flow(T source, int costFactor) {
+        private SubQueue(T source, int costFactor) {
             this.source = source;
             this.costFactor = costFactor;
         }
@@ -50,14 +50,14 @@ public final class FairQueue<T> {
         /** Charges the flow for an item that was served, at any time after that. */
         public void charge(long cost) {
             Invariants.check(cost >= 0, "a negative cost");
-            position += cost * costFactor;
+            virtualTime += cost * costFactor;
         }
 
         private void list() {
             if (isReady && !isListed) {
                 // Positions may wrap around, so only their differences count.
-                position = position - servedPosition < 0 ? servedPosition : position;
-                listedPosition = position;
+                virtualTime = virtualTime - servedTime < 0 ? servedTime : virtualTime;
+                listedTime = virtualTime;
                 listedTurn = turns++;
                 isListed = true;
                 listed.add(this);
@@ -68,13 +68,13 @@ public final class FairQueue<T> {
     /**
      * @param costFactor multiplies the flow's costs: 16 gives it a sixteenth of a share
      */
-    public Flow newFlow(T source, int costFactor) {
-        return new Flow(source, costFactor);
+    public SubQueue newSubQueue(T source, int costFactor) {
+        return new SubQueue(source, costFactor);
     }
 
-    private int compare(Flow one, Flow other) {
-        int byPosition = Long.signum(one.listedPosition - other.listedPosition);
-        return byPosition != 0 ? byPosition : Long.compare(one.listedTurn, other.listedTurn);
+    private int compare(SubQueue one, SubQueue other) {
+        int byTime = Long.signum(one.listedTime - other.listedTime);
+        return byTime != 0 ? byTime : Long.compare(one.listedTurn, other.listedTurn);
     }
 
     /** Whether {@link #next} may return a source. It is false after a call that returned none. */
@@ -87,14 +87,14 @@ public final class FairQueue<T> {
      * not ready again until it says so.
      */
     public @Nullable T next() {
-        for (Flow flow = listed.poll(); flow != null; flow = listed.poll()) {
-            flow.isListed = false;
-            if (flow.isReady && (flow.listedPosition == flow.position || listed.isEmpty())) {
-                servedPosition = flow.position;
-                flow.isReady = false;
-                return flow.source;
+        for (SubQueue queue = listed.poll(); queue != null; queue = listed.poll()) {
+            queue.isListed = false;
+            if (queue.isReady && (queue.listedTime == queue.virtualTime || listed.isEmpty())) {
+                servedTime = queue.virtualTime;
+                queue.isReady = false;
+                return queue.source;
             }
-            flow.list();
+            queue.list();
         }
         return null;
     }

@@ -6,9 +6,9 @@ import dev.stator.protocol.messages.ThrottlingMessage.Peak;
 import dev.stator.protocol.messages.ThrottlingMessage.PeaksSeen;
 import dev.stator.protocol.messages.TokenMessage.AskTokens;
 import dev.stator.protocol.messages.TokenMessage.BucketId;
-import dev.stator.protocol.messages.TokenMessage.Claim;
 import dev.stator.protocol.messages.TokenMessage.Grant;
 import dev.stator.protocol.messages.TokenMessage.GrantTokens;
+import dev.stator.protocol.messages.TokenMessage.TokenClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class Gac {
     /** The auto-admin that was last heard to lead. It raises on-demand capacities. */
     private @Nullable Address admin;
 
-    private long sweptAtNanos;
+    private long cleanedAtNanos;
 
     public Gac(Address self, Consumer<Envelope> send) {
         this.self = self;
@@ -49,12 +49,12 @@ public final class Gac {
     }
 
     /** Answers a router. */
-    public void receive(Address router, AskTokens ask, long nowNanos) {
+    public void receive(Address router, AskTokens request, long nowNanos) {
         if (buckets.isEmpty()) {
-            sweptAtNanos = nowNanos;
+            cleanedAtNanos = nowNanos;
         }
         List<Grant> grants = new ArrayList<>();
-        for (Claim claim : ask.claims()) {
+        for (TokenClaim claim : request.claims()) {
             GlobalBucket bucket = buckets.get(claim.bucket());
             if (bucket == null) {
                 bucket = new GlobalBucket(self.node(), claim, nowNanos);
@@ -65,22 +65,22 @@ public final class Gac {
             }
             grants.add(bucket.grant(router, claim, nowNanos));
         }
-        send.accept(new Envelope(self, router, new GrantTokens(ask.callId(), grants)));
+        send.accept(new Envelope(self, router, new GrantTokens(request.callId(), grants)));
     }
 
     /** Time passed. To be called every second, or more often. */
     public void tick(long nowNanos) {
-        if (buckets.isEmpty() || nowNanos - sweptAtNanos < Allowances.REFRESH_NANOS) {
+        if (buckets.isEmpty() || nowNanos - cleanedAtNanos < LocalBuckets.REFRESH_NANOS) {
             return;
         }
-        sweptAtNanos = nowNanos;
+        cleanedAtNanos = nowNanos;
         buckets.values().forEach(bucket -> bucket.expire(nowNanos));
         buckets.values().removeIf(bucket -> bucket.isAtRest(nowNanos));
-        tellPeaks();
+        reportPeaks();
     }
 
     /** Tells of the on-demand capacities of which more than half is in use. */
-    private void tellPeaks() {
+    private void reportPeaks() {
         List<Peak> peaks = new ArrayList<>();
         buckets.forEach((id, bucket) -> {
             long consumed = (long) bucket.consumedPerSecond();

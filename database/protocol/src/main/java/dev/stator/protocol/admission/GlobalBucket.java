@@ -1,10 +1,10 @@
 package dev.stator.protocol.admission;
 
 import dev.stator.protocol.messages.Address;
-import dev.stator.protocol.messages.TokenMessage.Claim;
 import dev.stator.protocol.messages.TokenMessage.Grant;
 import dev.stator.protocol.messages.TokenMessage.Terms;
-import dev.stator.protocol.messages.TokenMessage.Want;
+import dev.stator.protocol.messages.TokenMessage.TokenClaim;
+import dev.stator.protocol.messages.TokenMessage.WantedTokens;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class GlobalBucket {
     /** After a router has found that the nodes have no room, the burst is withheld for so long. */
-    static final long CROWDED_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Routers throttle only while the bucket holds less than the refill of this time. */
     private static final double SCARCE_SECONDS = 0.25;
@@ -44,29 +44,29 @@ final class GlobalBucket {
     /** The burst, while it is withheld. */
     private double withheldUnits;
 
-    private boolean isCrowded;
-    private long crowdedAtNanos;
+    private boolean isOverloaded;
+    private long overloadedAtNanos;
 
     /** Begins with the balance that the first router remembers. */
-    GlobalBucket(NodeId self, Claim first, long nowNanos) {
+    GlobalBucket(NodeId self, TokenClaim first, long nowNanos) {
         this.self = self;
         this.terms = first.terms();
         this.tokens = new TokenBucket(terms.unitsPerSecond(), terms.capacityUnits(), nowNanos);
-        cutTo(first.last().balanceUnits(), nowNanos);
+        limitTo(first.last().balanceUnits(), nowNanos);
     }
 
-    Grant grant(Address router, Claim claim, long nowNanos) {
+    Grant grant(Address router, TokenClaim claim, long nowNanos) {
         expire(nowNanos);
         if (!claim.isIdle()) {
             terms = claim.terms();
             tokens.resize(terms.unitsPerSecond(), terms.capacityUnits(), nowNanos);
         }
-        double unspent = takeBack(router, claim, nowNanos) - claim.usage().spentUnits();
-        if (claim.usage().isCrowded()) {
-            isCrowded = true;
-            crowdedAtNanos = nowNanos;
+        double unspent = reclaim(router, claim, nowNanos) - claim.usage().spentUnits();
+        if (claim.usage().isOverloaded()) {
+            isOverloaded = true;
+            overloadedAtNanos = nowNanos;
         }
-        if (isCrowded) {
+        if (isOverloaded) {
             tokens.credit(unspent, nowNanos);
             unspent = 0;
             withholdBurst(nowNanos);
@@ -107,21 +107,21 @@ final class GlobalBucket {
      * Returns the tokens that the router held. If it had them from another node or an earlier run,
      * it may know of spending that this bucket has missed.
      */
-    private double takeBack(Address router, Claim claim, long nowNanos) {
+    private double reclaim(Address router, TokenClaim claim, long nowNanos) {
         Holder before = holders.remove(router);
-        if (claim.last().toldBy().isEmpty()) {
+        if (claim.last().grantedBy().isEmpty()) {
             return 0;
         }
-        if (before != null && claim.last().toldBy().get().equals(self)) {
+        if (before != null && claim.last().grantedBy().get().equals(self)) {
             return before.units();
         }
         if (!claim.isIdle()) {
-            cutTo(claim.last().balanceUnits(), nowNanos);
+            limitTo(claim.last().balanceUnits(), nowNanos);
         }
         return 0;
     }
 
-    private void cutTo(double units, long nowNanos) {
+    private void limitTo(double units, long nowNanos) {
         double excess = Math.max(0, tokens.balanceUnits(nowNanos) + withheldUnits - units);
         double ofWithheld = Math.min(excess, withheldUnits);
         withheldUnits -= ofWithheld;
@@ -140,7 +140,7 @@ final class GlobalBucket {
      * @param kept the part of that which stays the router's own; none while others lack tokens
      * @param part the router's fraction of the demand
      */
-    private static double unitsFor(Want want, double available, double kept, double part) {
+    private static double unitsFor(WantedTokens want, double available, double kept, double part) {
         if (available <= 0) {
             return 0;
         }
@@ -152,9 +152,9 @@ final class GlobalBucket {
     /** Forgets the routers whose tokens have expired, and releases a withheld burst. */
     void expire(long nowNanos) {
         holders.values()
-                .removeIf(holder -> nowNanos - holder.grantedAtNanos() >= Allowance.TOKEN_NANOS);
-        if (isCrowded && nowNanos - crowdedAtNanos >= CROWDED_NANOS) {
-            isCrowded = false;
+                .removeIf(holder -> nowNanos - holder.grantedAtNanos() >= LocalBucket.TOKEN_NANOS);
+        if (isOverloaded && nowNanos - overloadedAtNanos >= OVERLOAD_NANOS) {
+            isOverloaded = false;
             tokens.credit(withheldUnits, nowNanos);
             withheldUnits = 0;
         }

@@ -23,7 +23,7 @@ public final class OnDemandGrowth {
     private long beganAtNanos;
 
     /** Notes a rate of consumption, in units a second. */
-    public void see(long unitsPerSecond) {
+    public void observe(long unitsPerSecond) {
         peakUnits = Math.clamp(unitsPerSecond, peakUnits, UNITS_MAX);
     }
 

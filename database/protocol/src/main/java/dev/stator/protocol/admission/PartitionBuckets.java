@@ -2,7 +2,7 @@ package dev.stator.protocol.admission;
 
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.ProvisionedThroughput;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.VectorSearch;
 import dev.stator.protocol.throttling.ThrottlingMode;
@@ -42,7 +42,10 @@ public final class PartitionBuckets {
      * @param least not free
      */
     public Verdict admit(
-            Throttling throttling, PartitionRequest<?> request, Charge least, long nowNanos) {
+            Throttling throttling,
+            PartitionRequest<?> request,
+            ConsumedUnits least,
+            long nowNanos) {
         TokenBucket bucket = bucket(least.access());
         double cap = (double) throttling.setting().partitionCaps().units(least.access());
         if (bucket.unitsPerSecond() != cap) {
@@ -69,7 +72,7 @@ public final class PartitionBuckets {
     }
 
     /** Corrects what an admitted call has taken to what it has cost. */
-    public void settle(Charge least, Charge cost, long nowNanos) {
+    public void settle(ConsumedUnits least, ConsumedUnits cost, long nowNanos) {
         double moreUnits = cost.units() - least.units();
         if (moreUnits > 0) {
             bucket(least.access()).debit(moreUnits, nowNanos);
@@ -86,8 +89,8 @@ public final class PartitionBuckets {
     }
 
     /** Returns the seconds in which the bucket gains these units. */
-    public double secondsOf(Charge charge) {
-        return charge.units() / bucket(charge.access()).unitsPerSecond();
+    public double secondsOf(ConsumedUnits consumed) {
+        return consumed.units() / bucket(consumed.access()).unitsPerSecond();
     }
 
     private TokenBucket bucket(Access access) {

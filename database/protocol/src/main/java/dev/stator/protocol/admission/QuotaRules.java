@@ -103,7 +103,7 @@ public final class QuotaRules {
                     "Max" + word + "RequestUnits for OnDemandThroughput",
                     index.map(name -> "index : " + name));
         }
-        long granted = Math.max(before.warm().units(access), wanted.warmUnasked().units(access));
+        long granted = Math.max(before.warm().units(access), wanted.defaultWarm().units(access));
         return wanted.warm().units(access) > Math.max(quota, granted)
                 ? aboveTableQuota(
                         word + "UnitsPerSecond for WarmThroughput",

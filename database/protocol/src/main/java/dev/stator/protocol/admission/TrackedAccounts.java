@@ -49,20 +49,20 @@ public final class TrackedAccounts<S> {
         state = states.get(account);
         lastAccount = account;
         if (state == null) {
-            lastAccount = states.size() < ACCOUNTS_MAX || forgetOne() ? account : OTHERS;
+            lastAccount = states.size() < ACCOUNTS_MAX || evictOne() ? account : OTHERS;
             state = states.computeIfAbsent(lastAccount, create::apply);
         }
         last = state;
         return state;
     }
 
-    private boolean forgetOne() {
+    private boolean evictOne() {
         for (int i = 0; i < EXAMINED_MAX; i++) {
-            Map.Entry<Long, S> eldest = states.pollFirstEntry();
-            if (isIdle.test(eldest.getValue())) {
+            Map.Entry<Long, S> oldest = states.pollFirstEntry();
+            if (isIdle.test(oldest.getValue())) {
                 return true;
             }
-            states.put(eldest.getKey(), eldest.getValue());
+            states.put(oldest.getKey(), oldest.getValue());
         }
         return false;
     }

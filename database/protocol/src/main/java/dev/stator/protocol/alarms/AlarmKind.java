@@ -80,7 +80,7 @@ public enum AlarmKind {
             new Help(
                     "Partitions on the node have no leader, and accept no writes.",
                     "Run `stator admin health`, and follow the entries of the problems that it lists.")),
-    NODE_UNHEARD(
+    NODE_UNREACHABLE(
             "NodeUnheard",
             Severity.WARNING,
             30,
@@ -90,7 +90,7 @@ public enum AlarmKind {
                     List.of(
                             "node … stops:",
                             "the write-ahead log could not be written or synced"))),
-    NODE_WAS_SILENT(
+    NODE_HAD_OUTAGE(
             "NodeWasSilent",
             Severity.WARNING,
             0,
@@ -138,7 +138,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
 | `state` | The replicas' metadata differs; their items do not. | [Replace that node's disk](../operate/failures.md#replace-a-lost-disk). |
 | `index` | A global index differs from its table. | Delete the index, and create it again. |\
 """)),
-    SCRUB_HEALED(
+    SCRUB_REPAIRED(
             "ScrubHealed",
             Severity.WARNING,
             0,

@@ -2,7 +2,7 @@ package dev.stator.protocol.alarms;
 
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.availability.AvailabilityReport;
-import dev.stator.protocol.availability.Counts;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.protocol.availability.SubjectCounts;
 import dev.stator.protocol.availability.Tally;
@@ -37,7 +37,7 @@ public final class BurnRates {
     private static final double BUDGET = 1 - AvailabilityReport.OBJECTIVE;
 
     /** Counts the requests of about the last so many minutes, in sixths of that time. */
-    private static final class Window {
+    private static final class SlidingWindow {
         private static final int PARTS = 6;
 
         private final int minutes;
@@ -47,26 +47,26 @@ public final class BurnRates {
 
         private long newestPart;
 
-        Window(int minutes) {
+        SlidingWindow(int minutes) {
             this.minutes = minutes;
         }
 
         private void advance(long second) {
             long part = second / (minutes * 60L / PARTS);
             for (long next = newestPart + 1; next <= Math.min(part, newestPart + PARTS); next++) {
-                counts[placeOf(next)] = 0;
-                counts[placeOf(next) + 1] = 0;
+                counts[indexOf(next)] = 0;
+                counts[indexOf(next) + 1] = 0;
             }
             newestPart = part;
         }
 
-        private static int placeOf(long part) {
+        private static int indexOf(long part) {
             return 2 * Math.floorMod(part, PARTS);
         }
 
         void add(long requests, long failed) {
-            counts[placeOf(newestPart)] += requests;
-            counts[placeOf(newestPart) + 1] += failed;
+            counts[indexOf(newestPart)] += requests;
+            counts[indexOf(newestPart) + 1] += failed;
         }
 
         long requests() {
@@ -91,11 +91,11 @@ public final class BurnRates {
     }
 
     private static final class Windows {
-        private final Window fastShort = new Window(5);
-        private final Window fastLong = new Window(60);
-        private final Window slowShort = new Window(30);
-        private final Window slowLong = new Window(360);
-        private final List<Window> all = List.of(fastShort, fastLong, slowShort, slowLong);
+        private final SlidingWindow fastShort = new SlidingWindow(5);
+        private final SlidingWindow fastLong = new SlidingWindow(60);
+        private final SlidingWindow slowShort = new SlidingWindow(30);
+        private final SlidingWindow slowLong = new SlidingWindow(360);
+        private final List<SlidingWindow> all = List.of(fastShort, fastLong, slowShort, slowLong);
     }
 
     private record Key(Subject subject, Access access) {}
@@ -104,7 +104,7 @@ public final class BurnRates {
     private final Map<Subject.Kind, Map<Key, Windows>> kinds = new EnumMap<>(Subject.Kind.class);
 
     /** A table's requests also count for its account, whose failures are added apart. */
-    public void add(Subject subject, Counts counts, long nowSecond) {
+    public void add(Subject subject, RequestCounts counts, long nowSecond) {
         for (Access access : Access.values()) {
             Tally tally = counts.of(access);
             add(new Key(subject, access), tally.requests(), tally.failed(), nowSecond);
@@ -123,7 +123,7 @@ public final class BurnRates {
         Map<Key, Windows> known = kinds.computeIfAbsent(kind, _ -> new LinkedHashMap<>());
         boolean fits = known.size() < KEYS_MAX || known.containsKey(key);
         Key kept = fits ? key : new Key(kind.others(), key.access);
-        for (Window window : known.computeIfAbsent(kept, _ -> new Windows()).all) {
+        for (SlidingWindow window : known.computeIfAbsent(kept, _ -> new Windows()).all) {
             window.advance(nowSecond);
             window.add(requests, failed);
         }
@@ -141,7 +141,7 @@ public final class BurnRates {
             boolean isAnyServed = servesAnAccount(known);
             for (Map.Entry<Key, Windows> each : known.entrySet()) {
                 Key key = each.getKey();
-                Condition condition = judge(key, each.getValue(), isAnyServed).orElse(null);
+                Condition condition = evaluate(key, each.getValue(), isAnyServed).orElse(null);
                 if (condition == null) {
                     continue;
                 }
@@ -175,7 +175,7 @@ public final class BurnRates {
         return served.containsValue(true);
     }
 
-    private static Optional<Condition> judge(Key key, Windows windows, boolean isAnyServed) {
+    private static Optional<Condition> evaluate(Key key, Windows windows, boolean isAnyServed) {
         int least = key.subject.kind() == Subject.Kind.CANARY ? CANARY_FAILURES_MIN : FAILURES_MIN;
         boolean isFast = burns(windows.fastShort, windows.fastLong, FAST_RATE, least);
         if (!isFast && !burns(windows.slowShort, windows.slowLong, SLOW_RATE, least)) {
@@ -191,12 +191,12 @@ public final class BurnRates {
                             isFast ? AlarmKind.CANARY_BURNS_FAST : AlarmKind.CANARY_BURNS_SLOWLY;
                     case APPLICATION -> AlarmKind.APPLICATION_BURNS;
                 };
-        Window recent = isFast ? windows.fastShort : windows.slowShort;
+        SlidingWindow recent = isFast ? windows.fastShort : windows.slowShort;
         String requests = key.access == Access.READ ? "reads" : "writes";
         return Optional.of(
                 new Condition(
                         key.subject.isAccount() && isAnyServed ? AlarmKind.ACCOUNT_BURNS : kind,
-                        key.subject.forPeople() + ", " + requests,
+                        key.subject.displayName() + ", " + requests,
                         String.format(
                                 Locale.ROOT,
                                 "%d of %d %s failed in the last %d minutes: %.0f times what the objective allows",
@@ -207,7 +207,8 @@ public final class BurnRates {
                                 recent.rate())));
     }
 
-    private static boolean burns(Window recent, Window longer, double rate, int failuresMin) {
+    private static boolean burns(
+            SlidingWindow recent, SlidingWindow longer, double rate, int failuresMin) {
         return recent.failed() >= failuresMin && recent.rate() > rate && longer.rate() > rate;
     }
 }

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 /** When one cause was present within the last waiting time of its alarm. */
 final class CauseHistory {
     /** With an update each second, the longest waiting time has fewer spans. */
-    private static final int SPANS_MAX = 256;
+    private static final int INTERVALS_MAX = 256;
 
     /**
      * A cause that appears counts for at most so long before, since the process may have frozen.
      */
     private static final long APPEARED_MILLIS_MAX = 2_000;
 
-    private record Span(long fromMillis, long toMillis, List<Condition.Key> covers) {}
+    private record Interval(long fromMillis, long toMillis, List<Condition.Key> covers) {}
 
     private final long waitingMillis;
-    private final Deque<Span> spans = new ArrayDeque<>();
+    private final Deque<Interval> intervals = new ArrayDeque<>();
 
     /** When the cause was first seen without a cover. */
-    private @Nullable Moment first;
+    private @Nullable ClockReading first;
 
     CauseHistory(long waitingMillis) {
         this.waitingMillis = waitingMillis;
@@ -34,42 +34,45 @@ final class CauseHistory {
      *
      * @param beforeMillis the time of the book's previous update
      */
-    void add(List<Condition.Key> covers, long beforeMillis, Moment now) {
+    void add(List<Condition.Key> covers, long beforeMillis, ClockReading now) {
         if (first == null && covers.isEmpty()) {
             first = now;
         }
-        Span last = spans.peekLast();
+        Interval last = intervals.peekLast();
         long fromMillis = Math.max(beforeMillis, now.millis() - APPEARED_MILLIS_MAX);
         if (last != null && last.toMillis >= beforeMillis) {
-            fromMillis = last.covers.equals(covers) ? spans.removeLast().fromMillis : last.toMillis;
+            fromMillis =
+                    last.covers.equals(covers) ? intervals.removeLast().fromMillis : last.toMillis;
         }
-        if (spans.size() == SPANS_MAX) {
-            spans.removeFirst();
+        if (intervals.size() == INTERVALS_MAX) {
+            intervals.removeFirst();
         }
-        spans.add(new Span(fromMillis, now.millis(), covers));
+        intervals.add(new Interval(fromMillis, now.millis(), covers));
     }
 
     /** Forgets what is older than the waiting time, and what a firing alarm has covered. */
-    void trim(long nowMillis, Predicate<Condition.Key> fires) {
-        spans.removeIf(span ->
-                nowMillis - span.toMillis >= waitingMillis || span.covers.stream().anyMatch(fires));
+    void prune(long nowMillis, Predicate<Condition.Key> fires) {
+        intervals.removeIf(interval ->
+                nowMillis - interval.toMillis >= waitingMillis
+                        || interval.covers.stream().anyMatch(fires));
     }
 
     boolean isEmpty() {
-        return spans.isEmpty();
+        return intervals.isEmpty();
     }
 
     /**
      * Returns when the cause was first seen, if that is the waiting time ago or more, and the cause
      * was present for more than half of the last waiting time.
      */
-    Optional<Moment> prevailsSince(long nowMillis) {
+    Optional<ClockReading> prevailsSince(long nowMillis) {
         long presentMillis = 0;
-        for (Span span : spans) {
+        for (Interval interval : intervals) {
             presentMillis +=
                     Math.max(
                             0,
-                            span.toMillis - Math.max(span.fromMillis, nowMillis - waitingMillis));
+                            interval.toMillis
+                                    - Math.max(interval.fromMillis, nowMillis - waitingMillis));
         }
         return 2 * presentMillis > waitingMillis
                 ? Optional.ofNullable(first).filter(it -> nowMillis - it.millis() >= waitingMillis)

@@ -12,44 +12,44 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeRestarts {
     /** A node that is unheard again within this time comes and goes. */
-    private static final long LATELY_MILLIS = 90_000;
+    private static final long RECENT_MILLIS = 90_000;
 
     /** A process that starts hears no other node at first, which says nothing about those. */
     private static final long START_MILLIS = 10_000;
 
     private static final long RESTART_MILLIS_MAX =
-            TimeUnit.SECONDS.toMillis(AlarmKind.NODE_UNHEARD.holdSeconds());
+            TimeUnit.SECONDS.toMillis(AlarmKind.NODE_UNREACHABLE.holdSeconds());
 
-    private record Absence(long sinceMillis, boolean isFirst) {}
+    private record Downtime(long sinceMillis, boolean isFirst) {}
 
-    private final Map<String, Absence> absences = new LinkedHashMap<>();
-    private final Map<String, Long> lastUnheardMillis = new LinkedHashMap<>();
+    private final Map<String, Downtime> downtimes = new LinkedHashMap<>();
+    private final Map<String, Long> lastUnreachableMillis = new LinkedHashMap<>();
     private OptionalLong startMillis = OptionalLong.empty();
 
     /** Takes the names of all nodes that are unheard now. */
-    void update(List<String> unheard, long nowMillis) {
+    void update(List<String> unreachable, long nowMillis) {
         startMillis = OptionalLong.of(startMillis.orElse(nowMillis));
-        absences.keySet().retainAll(unheard);
-        lastUnheardMillis.values().removeIf(millis -> nowMillis - millis > LATELY_MILLIS);
-        for (String node : unheard) {
-            Absence absence =
-                    absences.computeIfAbsent(
+        downtimes.keySet().retainAll(unreachable);
+        lastUnreachableMillis.values().removeIf(millis -> nowMillis - millis > RECENT_MILLIS);
+        for (String node : unreachable) {
+            Downtime downtime =
+                    downtimes.computeIfAbsent(
                             node,
-                            _ -> new Absence(nowMillis, !lastUnheardMillis.containsKey(node)));
-            if (absence.sinceMillis - startMillis.getAsLong() >= START_MILLIS) {
-                lastUnheardMillis.put(node, nowMillis);
+                            _ -> new Downtime(nowMillis, !lastUnreachableMillis.containsKey(node)));
+            if (downtime.sinceMillis - startMillis.getAsLong() >= START_MILLIS) {
+                lastUnreachableMillis.put(node, nowMillis);
             }
         }
     }
 
     boolean isAnyUnderWay(long nowMillis) {
-        return absences.values().stream()
+        return downtimes.values().stream()
                 .anyMatch(
                         each -> each.isFirst && nowMillis - each.sinceMillis < RESTART_MILLIS_MAX);
     }
 
     /** Returns whether the restart of a node has begun with the latest update. */
     boolean begins(String node, long nowMillis) {
-        return new Absence(nowMillis, true).equals(absences.get(node));
+        return new Downtime(nowMillis, true).equals(downtimes.get(node));
     }
 }

@@ -15,32 +15,35 @@ import java.util.TreeSet;
  * What auto-admin wants of the archivist on its own node. Each assignment replaces the one before.
  * One with another epoch or token makes the archivist begin anew.
  *
- * @param vouched the log objects that the cluster's nodes have reported; no others may be read
+ * @param confirmedUploads the log objects that the cluster's nodes have reported; no others may be
+ *     read
  * @param tables the archived tables that exist, in order, the system group's first. A table that is
  *     no longer named was deleted, or is archived no longer
- * @param checkDemand each change to a value other than zero asks for a check of all objects at once
+ * @param checkRequest each change to a value other than zero asks for a check of all objects at
+ *     once
  * @param level the feature level in force
- * @param acceptedLosses the tables whose {@link ArchivedMoments#losses} the operator gives up
+ * @param acceptedLosses the tables whose {@link RestorableSpans#losses} the operator gives up
  * @param needs one for each epoch that the cluster has left, wherever that lies
- * @param demanded the tables of the demand that is under way, whose marks go into the next manifest
+ * @param requestedTables the tables of the demand that is under way, whose marks go into the next
+ *     manifest
  * @param confirmedMillis when an operator has last said that the clocks are right, or zero
  */
 public record ArchiveAssignment(
         Claim claim,
-        List<Vouched> vouched,
+        List<ConfirmedUploads> confirmedUploads,
         List<Table> tables,
         List<Pin> pins,
         List<Contradiction> contradictions,
-        long checkDemand,
+        long checkRequest,
         int level,
         List<TableId> acceptedLosses,
-        List<Need> needs,
-        List<TableId> demanded,
+        List<EpochNeed> needs,
+        List<TableId> requestedTables,
         long confirmedMillis,
         NewBackups newBackups) {
     public ArchiveAssignment {
-        demanded = List.copyOf(demanded);
-        vouched = List.copyOf(vouched);
+        requestedTables = List.copyOf(requestedTables);
+        confirmedUploads = List.copyOf(confirmedUploads);
         tables = AssignedTables.of(tables);
         pins = List.copyOf(pins);
         needs = List.copyOf(needs);
@@ -56,7 +59,7 @@ public record ArchiveAssignment(
      * @param knownTokens those of the cluster's last tenures, this one included. A latest manifest
      *     with any other token makes the epoch {@link ArchiveStatus.State#FOREIGN}
      * @param isConfirmed whether auto-admin has held the nodes' reports against {@link
-     *     ArchiveStatus.Manifest#folded}. Until then the archivist reads the latest manifest and
+     *     ArchiveStatus.Manifest#compacted}. Until then the archivist reads the latest manifest and
      *     tells its status, and writes and deletes nothing
      * @param retentionMillis the time by which things expired in the epoch before, or zero. A new
      *     epoch goes on from it
@@ -73,9 +76,9 @@ public record ArchiveAssignment(
     }
 
     /** The {@link ArchiveReport#uploads} of one node. */
-    public record Vouched(NodeId node, List<Uploaded> runs) {
-        public Vouched {
-            runs = List.copyOf(runs);
+    public record ConfirmedUploads(NodeId node, List<Uploaded> incarnations) {
+        public ConfirmedUploads {
+            incarnations = List.copyOf(incarnations);
         }
     }
 
@@ -97,9 +100,9 @@ public record ArchiveAssignment(
     /**
      * Asks whether the store has the objects that backups of these tables need.
      *
-     * @param demand rises with each backup that asks
+     * @param request rises with each backup that asks
      */
-    public record NewBackups(long demand, Set<TableId> tables) {
+    public record NewBackups(long request, Set<TableId> tables) {
         public static final NewBackups NONE = new NewBackups(0, Set.of());
 
         public NewBackups {
@@ -113,7 +116,7 @@ public record ArchiveAssignment(
      * @param untilMicros the windows of its tables have the epoch's moments up to this one
      * @param pins the moments of its backups
      */
-    public record Need(long epoch, long untilMicros, List<Pin> pins) {}
+    public record EpochNeed(long epoch, long untilMicros, List<Pin> pins) {}
 
     /** Keeps a moment of a table from retention, also when the table is no longer named. */
     public record Pin(TableId table, long micros) {}

@@ -15,36 +15,41 @@ import java.util.Optional;
  * @param spoolsAll whether every table is archived, whatever {@code tables} says
  * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}.
  *     See {@link #TABLES_MAX}
- * @param bases the bases that this node is to take; one that is no longer named may be given up
- * @param demand each change to a value other than zero asks the node for the marks of the {@link
- *     #demanded} tables and for an upload, at once
+ * @param fullCopies the bases that this node is to take; one that is no longer named may be given
+ *     up
+ * @param uploadRequest each change to a value other than zero asks the node for the marks of the
+ *     {@link #requestedTables} tables and for an upload, at once
  */
 public record ArchiveOrders(
         long epoch,
         boolean spoolsAll,
         List<TableId> tables,
-        List<Base> bases,
-        long demand,
+        List<FullCopyOrder> fullCopies,
+        long uploadRequest,
         @Tail(since = FeatureLevel.HELD_COPIES) Optional<Detail> detail) {
     /** How many bases one node is asked for at a time. */
-    public static final int BASES_MAX = 64;
+    public static final int FULL_COPIES_MAX = 64;
 
     /** Where all tables are archived, orders name only so many, the newest. */
     public static final int TABLES_MAX = 128;
 
     /** A demand for more tables is one for all. */
-    public static final int DEMANDED_MAX = 1_024;
+    public static final int REQUESTED_TABLES_MAX = 1_024;
 
     public static final ArchiveOrders NONE = new ArchiveOrders(0, false, List.of(), List.of(), 0);
 
     public ArchiveOrders {
         tables = List.copyOf(tables);
-        bases = List.copyOf(bases);
+        fullCopies = List.copyOf(fullCopies);
     }
 
     public ArchiveOrders(
-            long epoch, boolean spoolsAll, List<TableId> tables, List<Base> bases, long demand) {
-        this(epoch, spoolsAll, tables, bases, demand, Optional.empty());
+            long epoch,
+            boolean spoolsAll,
+            List<TableId> tables,
+            List<FullCopyOrder> fullCopies,
+            long uploadRequest) {
+        this(epoch, spoolsAll, tables, fullCopies, uploadRequest, Optional.empty());
     }
 
     /** Returns whether a table is too old to be named, even if it is archived. */
@@ -56,31 +61,31 @@ public record ArchiveOrders(
      * Returns empty if the node is to upload every entry. Otherwise it may hold back those of
      * groups that it does not lead, and this answers its last {@link ArchiveReport#heldGroups}.
      */
-    public Optional<Folded> folded() {
-        return detail.flatMap(Detail::folded);
+    public Optional<CompactedLogs> compacted() {
+        return detail.flatMap(Detail::compacted);
     }
 
     /** Returns the tables whose marks the demand asks for. None stands for all. */
-    public List<TableId> demanded() {
-        return detail.map(Detail::demanded).orElse(List.of());
+    public List<TableId> requestedTables() {
+        return detail.map(Detail::requestedTables).orElse(List.of());
     }
 
-    /** See {@link ArchiveOrders#folded} and {@link ArchiveOrders#demanded}. */
-    public record Detail(Optional<Folded> folded, List<TableId> demanded) {
+    /** See {@link ArchiveOrders#compacted} and {@link ArchiveOrders#requestedTables}. */
+    public record Detail(Optional<CompactedLogs> compacted, List<TableId> requestedTables) {
         public Detail {
-            demanded = List.copyOf(demanded);
+            requestedTables = List.copyOf(requestedTables);
         }
     }
 
     /** How far a published manifest of the epoch has the logs of some groups. */
-    public record Folded(List<Reached> groups) {
-        public Folded {
+    public record CompactedLogs(List<CompactedLsn> groups) {
+        public CompactedLogs {
             groups = List.copyOf(groups);
         }
     }
 
     /** The archivist has no use for any further copy of an entry up to this LSN. */
-    public record Reached(GroupId group, long lsn) {
+    public record CompactedLsn(GroupId group, long lsn) {
         /** In the place of an LSN: the group waits at a hole, so its copies are wanted now. */
         public static final long HOLE = -1;
     }
@@ -90,5 +95,5 @@ public record ArchiveOrders(
      *
      * @param number tells orders apart: a run of a node takes one base for each group and number
      */
-    public record Base(GroupId group, long number) {}
+    public record FullCopyOrder(GroupId group, long number) {}
 }

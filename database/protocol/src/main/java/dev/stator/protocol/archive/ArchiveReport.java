@@ -12,54 +12,55 @@ import java.util.List;
  * @param uploads the log objects that the node's directory vouches for, by run, the oldest run
  *     first. A sequence is reported only once the directory has recorded it durably, since a report
  *     that falls behind an earlier one shows a directory that was put back
- * @param demandServed the last {@link ArchiveOrders#demand} whose marks and entries are among the
- *     uploads, or zero
- * @param basesUnderWay the groups whose ordered base is not uploaded to its end yet
- * @param doubts what the node's scrub asks of the archive
+ * @param servedRequest the last {@link ArchiveOrders#uploadRequest} whose marks and entries are
+ *     among the uploads, or zero
+ * @param fullCopiesUnderWay the groups whose ordered base is not uploaded to its end yet
+ * @param scrubRequests what the node's scrub asks of the archive
  * @param heldGroups the groups of which the node holds entries back; beyond {@link #HELD_MAX} they
  *     take turns
  */
 public record ArchiveReport(
         List<Uploaded> uploads,
-        long demandServed,
-        List<GroupId> basesUnderWay,
+        long servedRequest,
+        List<GroupId> fullCopiesUnderWay,
         Spool spool,
-        Doubts doubts,
+        ScrubRequests scrubRequests,
         @Tail(since = FeatureLevel.HELD_COPIES) List<GroupId> heldGroups) {
     /** How many runs a report names at most. */
-    public static final int RUNS_MAX = 64;
+    public static final int INCARNATIONS_MAX = 64;
 
     public static final int HELD_MAX = 512;
 
     public static final ArchiveReport NONE =
-            new ArchiveReport(List.of(), 0, List.of(), Spool.EMPTY, Doubts.NONE);
+            new ArchiveReport(List.of(), 0, List.of(), Spool.EMPTY, ScrubRequests.NONE);
 
     public ArchiveReport {
         uploads = List.copyOf(uploads);
-        basesUnderWay = List.copyOf(basesUnderWay);
+        fullCopiesUnderWay = List.copyOf(fullCopiesUnderWay);
         heldGroups = List.copyOf(heldGroups);
     }
 
     public ArchiveReport(
             List<Uploaded> uploads,
-            long demandServed,
-            List<GroupId> basesUnderWay,
+            long servedRequest,
+            List<GroupId> fullCopiesUnderWay,
             Spool spool,
-            Doubts doubts) {
-        this(uploads, demandServed, basesUnderWay, spool, doubts, List.of());
+            ScrubRequests scrubRequests) {
+        this(uploads, servedRequest, fullCopiesUnderWay, spool, scrubRequests, List.of());
     }
 
-    public ArchiveReport with(Doubts others) {
-        return new ArchiveReport(uploads, demandServed, basesUnderWay, spool, others, heldGroups);
+    public ArchiveReport with(ScrubRequests others) {
+        return new ArchiveReport(
+                uploads, servedRequest, fullCopiesUnderWay, spool, others, heldGroups);
     }
 
     /**
      * The log objects of one run of a node, which are numbered from 1 on without a hole.
      *
-     * @param run the random name of the run
+     * @param incarnation the random name of the run
      * @param sequence the highest number, or zero if the run has no object
      */
-    public record Uploaded(@Fixed long run, long sequence) {}
+    public record Uploaded(@Fixed long incarnation, long sequence) {}
 
     /**
      * The state of the spool, for operators.
@@ -79,10 +80,10 @@ public record ArchiveReport(
      * @param uploadsWanted each change to a value other than zero makes all nodes upload at once
      * @param contradictions repeated until the archive has a later base of the group
      */
-    public record Doubts(long uploadsWanted, List<Contradiction> contradictions) {
-        public static final Doubts NONE = new Doubts(0, List.of());
+    public record ScrubRequests(long uploadsWanted, List<Contradiction> contradictions) {
+        public static final ScrubRequests NONE = new ScrubRequests(0, List.of());
 
-        public Doubts {
+        public ScrubRequests {
             contradictions = List.copyOf(contradictions);
         }
     }

@@ -23,8 +23,8 @@ import java.util.Optional;
  *     empty if all is well
  * @param windows one for each table that has a restorable moment, in the order of the tables
  * @param findings the most recent ones, at most {@link #FINDINGS_MAX}, the oldest first
- * @param wantedBases the groups that have no whole chain, in order
- * @param moments is not sent to other nodes
+ * @param wantedFullCopies the groups that have no whole chain, in order
+ * @param spans is not sent to other nodes
  */
 public record ArchiveStatus(
         long epoch,
@@ -34,9 +34,9 @@ public record ArchiveStatus(
         Manifest manifest,
         List<Window> windows,
         List<Finding> findings,
-        List<GroupId> wantedBases,
+        List<GroupId> wantedFullCopies,
         Check check,
-        ArchivedMoments moments) {
+        RestorableSpans spans) {
     public static final int FINDINGS_MAX = 100;
 
     public ArchiveStatus(
@@ -47,7 +47,7 @@ public record ArchiveStatus(
             Manifest manifest,
             List<Window> windows,
             List<Finding> findings,
-            List<GroupId> wantedBases,
+            List<GroupId> wantedFullCopies,
             Check check) {
         this(
                 epoch,
@@ -57,15 +57,15 @@ public record ArchiveStatus(
                 manifest,
                 windows,
                 findings,
-                wantedBases,
+                wantedFullCopies,
                 check,
-                ArchivedMoments.NONE);
+                RestorableSpans.NONE);
     }
 
     public ArchiveStatus {
         windows = List.copyOf(windows);
         findings = List.copyOf(findings);
-        wantedBases = List.copyOf(wantedBases);
+        wantedFullCopies = List.copyOf(wantedFullCopies);
     }
 
     /** Returns the status of an archivist that knows nothing of the epoch's contents. */
@@ -91,8 +91,8 @@ public record ArchiveStatus(
         return index < 0 ? Optional.empty() : Optional.of(windows.get(index));
     }
 
-    public boolean wantsBase(GroupId group) {
-        return Collections.binarySearch(wantedBases, group) >= 0;
+    public boolean wantsFullCopy(GroupId group) {
+        return Collections.binarySearch(wantedFullCopies, group) >= 0;
     }
 
     /** Returns this status with one more finding, as its first. */
@@ -110,9 +110,9 @@ public record ArchiveStatus(
                 manifest,
                 windows,
                 all,
-                wantedBases,
+                wantedFullCopies,
                 check,
-                moments);
+                spans);
     }
 
     public ArchiveStatus withoutWindows(String error) {
@@ -124,7 +124,8 @@ public record ArchiveStatus(
                 manifest,
                 List.of(),
                 findings,
-                wantedBases.subList(0, Math.min(wantedBases.size(), ArchiveCall.WANTED_BASES_MAX)),
+                wantedFullCopies.subList(
+                        0, Math.min(wantedFullCopies.size(), ArchiveCall.WANTED_FULL_COPIES_MAX)),
                 check);
     }
 
@@ -148,28 +149,34 @@ public record ArchiveStatus(
      * @param storedBytes the size of its layers
      */
     public record Manifest(
-            long number, long publishedMillis, long layers, long storedBytes, List<Folded> folded) {
+            long number,
+            long publishedMillis,
+            long sortedRuns,
+            long storedBytes,
+            List<CompactedUploads> compacted) {
         public static final Manifest NONE = new Manifest(0, 0, 0, 0, List.of());
 
         public Manifest {
-            folded = List.copyOf(folded);
+            compacted = List.copyOf(compacted);
         }
 
-        private List<Uploaded> runsOf(NodeId node) {
-            return folded.stream()
+        private List<Uploaded> incarnationsOf(NodeId node) {
+            return compacted.stream()
                     .filter(each -> each.node().equals(node))
                     .findFirst()
-                    .map(Folded::runs)
+                    .map(CompactedUploads::incarnations)
                     .orElse(List.of());
         }
 
         /** Returns whether the last of these log objects of a node is done with. */
-        public boolean hasFolded(NodeId node, List<Uploaded> uploads) {
-            List<Uploaded> runs = runsOf(node);
+        public boolean hasCompacted(NodeId node, List<Uploaded> uploads) {
+            List<Uploaded> incarnations = incarnationsOf(node);
             return uploads.reversed().stream()
                     .filter(last -> last.sequence() > 0)
                     .limit(1)
-                    .allMatch(last -> sequenceOf(last.run(), runs).orElse(0L) >= last.sequence());
+                    .allMatch(last ->
+                            sequenceOf(last.incarnation(), incarnations).orElse(0L)
+                                    >= last.sequence());
         }
 
         /**
@@ -179,9 +186,9 @@ public record ArchiveStatus(
          */
         public boolean isAheadOf(NodeId node, List<Uploaded> reported) {
             boolean knowsEarlier = false;
-            for (Uploaded run : runsOf(node)) {
-                Optional<Long> sequence = sequenceOf(run.run(), reported);
-                if (run.sequence() > sequence.orElse(knowsEarlier ? 0 : Long.MAX_VALUE)) {
+            for (Uploaded incarnation : incarnationsOf(node)) {
+                Optional<Long> sequence = sequenceOf(incarnation.incarnation(), reported);
+                if (incarnation.sequence() > sequence.orElse(knowsEarlier ? 0 : Long.MAX_VALUE)) {
                     return true;
                 }
                 knowsEarlier |= sequence.isPresent();
@@ -189,18 +196,18 @@ public record ArchiveStatus(
             return false;
         }
 
-        private static Optional<Long> sequenceOf(long run, List<Uploaded> runs) {
-            return runs.stream()
-                    .filter(each -> each.run() == run)
+        private static Optional<Long> sequenceOf(long incarnation, List<Uploaded> incarnations) {
+            return incarnations.stream()
+                    .filter(each -> each.incarnation() == incarnation)
                     .findFirst()
                     .map(Uploaded::sequence);
         }
     }
 
     /** The log objects of one node that are done with, by run, in the order of its reports. */
-    public record Folded(NodeId node, List<Uploaded> runs) {
-        public Folded {
-            runs = List.copyOf(runs);
+    public record CompactedUploads(NodeId node, List<Uploaded> incarnations) {
+        public CompactedUploads {
+            incarnations = List.copyOf(incarnations);
         }
     }
 
@@ -278,9 +285,9 @@ public record ArchiveStatus(
      * The check that reads every object of the manifest.
      *
      * @param checkedMillis when the last whole check began, or zero if none has ended
-     * @param demandServed the last demand for a check after which a whole one has run, or zero
+     * @param servedRequest the last demand for a check after which a whole one has run, or zero
      */
-    public record Check(long checkedMillis, long demandServed) {
+    public record Check(long checkedMillis, long servedRequest) {
         public static final Check NONE = new Check(0, 0);
     }
 }

@@ -5,7 +5,7 @@ import dev.stator.generator.Tag;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSchema;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.tables.Contents;
 import java.time.Instant;
 import java.util.Comparator;
@@ -47,14 +47,14 @@ public record Backup(
     /**
      * It is not restorable yet.
      *
-     * @param moment empty until the archive has all that was acknowledged before the call
+     * @param restorePoint empty until the archive has all that was acknowledged before the call
      */
     @Tag(1)
-    public record Creating(Optional<TableMoment> moment) implements State {}
+    public record Creating(Optional<RestorePoint> restorePoint) implements State {}
 
     /** The archive has the table at the moment, and this record. */
     @Tag(2)
-    public record Available(TableMoment moment) implements State {}
+    public record Available(RestorePoint restorePoint) implements State {}
 
     /** It will never be available. The record stays for a while, to tell the reason. */
     @Tag(3)
@@ -64,14 +64,14 @@ public record Backup(
      * The archive did not give all its items at the last check. It keeps its pin, and is available
      * again once they read well.
      *
-     * @param moment empty if the archive has no moment of a deleted table
+     * @param restorePoint empty if the archive has no moment of a deleted table
      */
     @Tag(value = 4, since = FeatureLevel.LOSSES)
-    public record Lost(Optional<TableMoment> moment, String cause) implements State {}
+    public record Lost(Optional<RestorePoint> restorePoint, String cause) implements State {}
 
     /** An operator has accepted its loss. The record stays for a while, to tell its owner. */
     @Tag(value = 5, since = FeatureLevel.LOSSES)
-    public record GivenUp(String cause, @Signed long sinceMillis) implements State {}
+    public record LossAccepted(String cause, @Signed long sinceMillis) implements State {}
 
     /** The parts of a backup's ARN. */
     public record Key(String accountId, String tableName, String id) implements Comparable<Key> {
@@ -100,12 +100,12 @@ public record Backup(
         return new Key(table.accountId(), table.name(), id);
     }
 
-    public Optional<TableMoment> moment() {
+    public Optional<RestorePoint> restorePoint() {
         return switch (state) {
-            case Creating creating -> creating.moment();
-            case Available available -> Optional.of(available.moment());
-            case Lost lost -> lost.moment();
-            case Failed _, GivenUp _ -> Optional.empty();
+            case Creating creating -> creating.restorePoint();
+            case Available available -> Optional.of(available.restorePoint());
+            case Lost lost -> lost.restorePoint();
+            case Failed _, LossAccepted _ -> Optional.empty();
         };
     }
 
@@ -127,7 +127,7 @@ public record Backup(
 
     /** Returns whether only the record is left. */
     public boolean isGone() {
-        return state instanceof Failed || state instanceof GivenUp;
+        return state instanceof Failed || state instanceof LossAccepted;
     }
 
     /** Returns whether it is a system backup that may lack the last writes of its table. */
@@ -137,7 +137,8 @@ public record Backup(
 
     /** Returns the time up to which it has all writes. Clients see that as its time of creation. */
     public long reachedMillis() {
-        return moment().filter(_ -> type == Type.SYSTEM)
+        return restorePoint()
+                .filter(_ -> type == Type.SYSTEM)
                 .map(known ->
                         Math.min(createdMillis, TimeUnit.MICROSECONDS.toMillis(known.atMicros())))
                 .orElse(createdMillis);

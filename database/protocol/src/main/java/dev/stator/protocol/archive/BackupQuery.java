@@ -22,7 +22,7 @@ public record BackupQuery(
         types = List.copyOf(types);
     }
 
-    public boolean takes(Backup backup) {
+    public boolean matches(Backup backup) {
         return !backup.hasFailed()
                 && types.contains(backup.type())
                 && tableName.map(backup.table().name()::equals).orElse(true)

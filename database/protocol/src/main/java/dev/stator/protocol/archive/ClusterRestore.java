@@ -19,7 +19,7 @@ public final class ClusterRestore {
     /**
      * Says which archive is read, and what is wanted of it.
      *
-     * @param run a random number of each command; another one has the archive read anew
+     * @param invocation a random number of each command; another one has the archive read anew
      * @param cluster empty for the only other cluster of the place
      * @param epoch empty for the one that was written last
      * @param atMillis empty for the latest moment that is whole
@@ -27,8 +27,8 @@ public final class ClusterRestore {
      * @param checks whether every object is read before the plan is made
      */
     public record Query(
-            @Signed long run,
-            String place,
+            @Signed long invocation,
+            String location,
             Optional<String> cluster,
             @Signed Optional<Long> epoch,
             @Signed Optional<Long> atMillis,

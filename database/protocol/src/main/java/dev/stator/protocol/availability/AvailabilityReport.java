@@ -29,59 +29,59 @@ public final class AvailabilityReport {
     public record Node(
             String name,
             boolean isRouter,
-            Answer answer,
-            Counts total,
-            List<Silence> silences,
+            QueryOutcome answer,
+            RequestCounts total,
+            List<Outage> outages,
             boolean isDamaged) {
         /** Returns when the node is known to have given no answers. */
-        public Times outages() {
-            return times(Silence.Cause::isOutage);
+        public TimeRanges downtime() {
+            return times(Outage.Cause::isOutage);
         }
 
-        private Times times(Predicate<Silence.Cause> counts) {
-            return Times.of(
-                    silences.stream()
-                            .filter(silence -> counts.test(silence.cause()))
-                            .map(each -> new Times.Range(each.fromMillis(), each.toMillis())));
+        private TimeRanges times(Predicate<Outage.Cause> counts) {
+            return TimeRanges.of(
+                    outages.stream()
+                            .filter(outage -> counts.test(outage.cause()))
+                            .map(each -> new TimeRanges.Range(each.fromMillis(), each.toMillis())));
         }
 
         /** Returns when the node cannot have served. */
-        private Times idle() {
-            return times(cause -> cause.isOutage() || cause == Silence.Cause.ABSENT);
+        private TimeRanges idle() {
+            return times(cause -> cause.isOutage() || cause == Outage.Cause.ABSENT);
         }
 
-        private Shares shares() {
-            Shares shares = new Shares();
+        private OutageShares shares() {
+            OutageShares shares = new OutageShares();
 
-            silences.stream()
-                    .sorted(Comparator.comparingInt(Silence::millionths))
+            outages.stream()
+                    .sorted(Comparator.comparingInt(Outage::millionths))
                     .forEach(each ->
                             shares.set(
                                     each.fromMillis(),
                                     each.toMillis(),
-                                    (double) each.millionths() / Silence.WHOLE));
+                                    (double) each.millionths() / Outage.ALL_PARTITIONS));
             return shares;
         }
     }
 
     private final HistoryQuery query;
-    private final Times.Range asked;
-    private final Counts total = new Counts();
-    private final Map<Integer, Counts> points = new HashMap<>();
+    private final TimeRanges.Range asked;
+    private final RequestCounts total = new RequestCounts();
+    private final Map<Integer, RequestCounts> points = new HashMap<>();
     private final SubjectCounts subjects;
     private final List<Node> nodes = new ArrayList<>();
 
     /** What each answering node has said about those that it does not hear. */
-    private final List<Map<String, Long>> witnesses = new ArrayList<>();
+    private final List<Map<String, Long>> unreachableReports = new ArrayList<>();
 
-    private final Map<String, List<Shares>> zones = new TreeMap<>();
-    private long cutBeforeSecond;
+    private final Map<String, List<OutageShares>> zones = new TreeMap<>();
+    private long incompleteBeforeSecond;
 
     public AvailabilityReport(HistoryQuery query, long nowMillis) {
         this.query = query;
         this.subjects = new SubjectCounts(query.listedKind());
         this.asked =
-                new Times.Range(
+                new TimeRanges.Range(
                         query.fromSecond() * MILLIS_PER_SECOND,
                         Math.min(query.toSecond() * MILLIS_PER_SECOND, nowMillis));
     }
@@ -89,52 +89,53 @@ public final class AvailabilityReport {
     /** Adds the {@linkplain NodeHistory#encode answer} of a node. */
     public void add(boolean isRouter, Bytes answer) {
         NodeHistory history = NodeHistory.decode(query, answer);
-        Counts ofNode = new Counts();
+        RequestCounts ofNode = new RequestCounts();
         history.points()
                 .forEach((step, counts) -> {
                     ofNode.add(counts);
-                    points.computeIfAbsent(step, _ -> new Counts()).add(counts);
+                    points.computeIfAbsent(step, _ -> new RequestCounts()).add(counts);
                 });
         total.add(ofNode);
         subjects.add(history.subjects());
-        witnesses.add(history.unheardSinceMillis());
-        cutBeforeSecond = Math.max(cutBeforeSecond, history.cutBeforeSecond());
+        unreachableReports.add(history.unreachableSinceMillis());
+        incompleteBeforeSecond = Math.max(incompleteBeforeSecond, history.incompleteBeforeSecond());
         nodes.add(
                 new Node(
                         history.node(),
                         isRouter,
-                        Answer.ANSWERED,
+                        QueryOutcome.ANSWERED,
                         ofNode,
-                        withinQuery(history.silences().stream()),
+                        withinQuery(history.outages().stream()),
                         history.isDamaged()));
     }
 
     /** Adds a node that gave no history. Call it after all answers have been added. */
-    public void addMissing(String name, boolean isRouter, Answer answer) {
-        boolean isUnheard =
-                answer == Answer.NO_ANSWER
-                        && witnesses.stream().allMatch(witness -> witness.containsKey(name));
-        Stream<Silence> silence =
-                witnesses.stream()
-                        .filter(_ -> isUnheard)
-                        .map(witness -> witness.getOrDefault(name, Long.MAX_VALUE))
+    public void addMissing(String name, boolean isRouter, QueryOutcome answer) {
+        boolean isUnreachable =
+                answer == QueryOutcome.NO_ANSWER
+                        && unreachableReports.stream().allMatch(report -> report.containsKey(name));
+        Stream<Outage> outage =
+                unreachableReports.stream()
+                        .filter(_ -> isUnreachable)
+                        .map(report -> report.getOrDefault(name, Long.MAX_VALUE))
                         .sorted()
                         .limit(1)
-                        .map(since -> new Silence(since, Long.MAX_VALUE, Silence.Cause.UNHEARD));
-        nodes.add(new Node(name, isRouter, answer, new Counts(), withinQuery(silence), false));
+                        .map(since -> new Outage(since, Long.MAX_VALUE, Outage.Cause.UNHEARD));
+        nodes.add(
+                new Node(name, isRouter, answer, new RequestCounts(), withinQuery(outage), false));
     }
 
     /** The node that was added last stores replicas in this zone. */
     public void storesIn(String zone) {
-        Shares shares = nodes.getLast().shares();
-        if (nodes.getLast().answer() != Answer.ANSWERED) {
+        OutageShares shares = nodes.getLast().shares();
+        if (nodes.getLast().answer() != QueryOutcome.ANSWERED) {
             shares.set(0, asked.toMillis(), 1);
         }
         zones.computeIfAbsent(zone, _ -> new ArrayList<>()).add(shares);
     }
 
-    private List<Silence> withinQuery(Stream<Silence> silences) {
-        return silences.map(each ->
+    private List<Outage> withinQuery(Stream<Outage> outages) {
+        return outages.map(each ->
                         each.between(
                                 Math.max(each.fromMillis(), asked.fromMillis()),
                                 Math.min(each.toMillis(), asked.toMillis())))
@@ -146,16 +147,16 @@ public final class AvailabilityReport {
         return query;
     }
 
-    public Counts total() {
+    public RequestCounts total() {
         return total;
     }
 
     /** Returns the counts of a step, which is numbered from 0. */
-    public Counts point(int step) {
-        return points.getOrDefault(step, new Counts());
+    public RequestCounts point(int step) {
+        return points.getOrDefault(step, new RequestCounts());
     }
 
-    public List<Map.Entry<Subject, Counts>> worstSubjects(int limit) {
+    public List<Map.Entry<Subject, RequestCounts>> worstSubjects(int limit) {
         return subjects.worst(limit);
     }
 
@@ -164,45 +165,48 @@ public final class AvailabilityReport {
     }
 
     /** Returns the second before which the report is not complete; 0 if it is. */
-    public long cutBeforeSecond() {
-        return cutBeforeSecond;
+    public long incompleteBeforeSecond() {
+        return incompleteBeforeSecond;
     }
 
     /** Returns when at least one router gave no answers. */
-    public Times partlySilent() {
-        return routers().map(Node::outages).reduce(Times.NONE, Times::or);
+    public TimeRanges partialOutages() {
+        return routers().map(Node::downtime).reduce(TimeRanges.NONE, TimeRanges::or);
     }
 
     /** Returns when no router gave answers. */
-    public Times silent() {
-        Times unwitnessed = answering().map(Node::idle).reduce(Times::and).orElse(Times.NONE);
+    public TimeRanges totalOutages() {
+        TimeRanges unobserved =
+                answering().map(Node::idle).reduce(TimeRanges::and).orElse(TimeRanges.NONE);
         return routers()
                 .map(node ->
                         switch (node.answer()) {
                             case ANSWERED -> node.idle();
-                            case NO_ANSWER -> node.idle().or(unwitnessed);
-                            case OLDER -> Times.NONE;
+                            case NO_ANSWER -> node.idle().or(unobserved);
+                            case OLDER -> TimeRanges.NONE;
                         })
-                .reduce(partlySilent(), Times::and);
+                .reduce(partialOutages(), TimeRanges::and);
     }
 
     /** Returns what counts against the objective: silence, and partitions without a leader. */
-    public Shares outage() {
-        Shares outage = Shares.ofZones(zones.values());
+    public OutageShares outage() {
+        OutageShares outage = OutageShares.ofZones(zones.values());
         outage.set(asked.toMillis(), Long.MAX_VALUE, 0);
-        silent().ranges().forEach(range -> outage.set(range.fromMillis(), range.toMillis(), 1));
+        totalOutages()
+                .ranges()
+                .forEach(range -> outage.set(range.fromMillis(), range.toMillis(), 1));
         return outage;
     }
 
     /** Returns how much of the asked time at least one of the answering nodes has a record of. */
     public long measuredMillis() {
-        Times unmeasured =
+        TimeRanges unmeasured =
                 answering()
                         .map(node ->
                                 node.times(cause ->
-                                        !cause.isOutage() && cause != Silence.Cause.LEADERLESS))
-                        .reduce(Times::and)
-                        .orElse(new Times(List.of(asked)));
+                                        !cause.isOutage() && cause != Outage.Cause.LEADERLESS))
+                        .reduce(TimeRanges::and)
+                        .orElse(new TimeRanges(List.of(asked)));
         return Math.max(0, asked.toMillis() - asked.fromMillis() - unmeasured.millis());
     }
 
@@ -211,6 +215,6 @@ public final class AvailabilityReport {
     }
 
     private Stream<Node> answering() {
-        return nodes.stream().filter(node -> node.answer() == Answer.ANSWERED);
+        return nodes.stream().filter(node -> node.answer() == QueryOutcome.ANSWERED);
     }
 }

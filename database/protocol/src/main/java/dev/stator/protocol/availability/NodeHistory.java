@@ -18,16 +18,16 @@ public final class NodeHistory {
     private final String node;
 
     /** The counts of the steps that had requests, by the number of the step. */
-    private final SortedMap<Integer, Counts> points = new TreeMap<>();
+    private final SortedMap<Integer, RequestCounts> points = new TreeMap<>();
 
     private final SubjectCounts subjects;
-    private final List<Silence> silences = new ArrayList<>();
+    private final List<Outage> outages = new ArrayList<>();
 
     /** Since when the node has not heard each other node that it does not hear, by name. */
-    private final SortedMap<String, Long> unheardSinceMillis = new TreeMap<>();
+    private final SortedMap<String, Long> unreachableSinceMillis = new TreeMap<>();
 
-    private final Counts unselected = new Counts();
-    private long cutBeforeSecond;
+    private final RequestCounts unselected = new RequestCounts();
+    private long incompleteBeforeSecond;
     private boolean isDamaged;
 
     public NodeHistory(HistoryQuery query, String node) {
@@ -56,21 +56,21 @@ public final class NodeHistory {
                 });
     }
 
-    private Counts point(int step) {
-        return points.computeIfAbsent(step, _ -> new Counts());
+    private RequestCounts point(int step) {
+        return points.computeIfAbsent(step, _ -> new RequestCounts());
     }
 
-    public void add(Silence silence) {
-        silences.add(silence);
+    public void add(Outage outage) {
+        outages.add(outage);
     }
 
-    public void hasNotHeard(String other, long sinceMillis) {
-        unheardSinceMillis.put(other, sinceMillis);
+    public void addUnreachable(String other, long sinceMillis) {
+        unreachableSinceMillis.put(other, sinceMillis);
     }
 
     /** Records that the answer lacks something before this second, because of a bound. */
-    public void cutBefore(long second) {
-        cutBeforeSecond = Math.max(cutBeforeSecond, second);
+    public void markIncompleteBefore(long second) {
+        incompleteBeforeSecond = Math.max(incompleteBeforeSecond, second);
     }
 
     /** Records that a part of the files could not be read. */
@@ -82,7 +82,7 @@ public final class NodeHistory {
         return node;
     }
 
-    SortedMap<Integer, Counts> points() {
+    SortedMap<Integer, RequestCounts> points() {
         return points;
     }
 
@@ -90,16 +90,16 @@ public final class NodeHistory {
         return subjects;
     }
 
-    List<Silence> silences() {
-        return silences;
+    List<Outage> outages() {
+        return outages;
     }
 
-    Map<String, Long> unheardSinceMillis() {
-        return unheardSinceMillis;
+    Map<String, Long> unreachableSinceMillis() {
+        return unreachableSinceMillis;
     }
 
-    long cutBeforeSecond() {
-        return cutBeforeSecond;
+    long incompleteBeforeSecond() {
+        return incompleteBeforeSecond;
     }
 
     boolean isDamaged() {
@@ -109,7 +109,7 @@ public final class NodeHistory {
     public Bytes encode() {
         BinaryWriter writer = new BinaryWriter();
         writer.writeString(node);
-        writer.writeVarint(cutBeforeSecond);
+        writer.writeVarint(incompleteBeforeSecond);
         writer.writeBoolean(isDamaged);
         writer.writeVarint(points.size());
         points.forEach((step, counts) -> {
@@ -117,10 +117,10 @@ public final class NodeHistory {
             counts.write(writer);
         });
         subjects.write(writer);
-        writer.writeVarint(silences.size());
-        silences.forEach(silence -> silence.write(writer));
-        writer.writeVarint(unheardSinceMillis.size());
-        unheardSinceMillis.forEach((other, sinceMillis) -> {
+        writer.writeVarint(outages.size());
+        outages.forEach(outage -> outage.write(writer));
+        writer.writeVarint(unreachableSinceMillis.size());
+        unreachableSinceMillis.forEach((other, sinceMillis) -> {
             writer.writeString(other);
             writer.writeVarint(sinceMillis);
         });
@@ -130,17 +130,17 @@ public final class NodeHistory {
     static NodeHistory decode(HistoryQuery query, Bytes encoded) {
         BinaryReader reader = new BinaryReader(encoded);
         NodeHistory history = new NodeHistory(query, reader.readString());
-        history.cutBeforeSecond = reader.readVarint();
+        history.incompleteBeforeSecond = reader.readVarint();
         history.isDamaged = reader.readBoolean();
         for (int left = reader.readCount(1); left > 0; left--) {
             history.point(reader.readVarint32()).addFrom(reader);
         }
         history.subjects.addFrom(reader);
         for (int left = reader.readCount(1); left > 0; left--) {
-            history.add(Silence.read(reader));
+            history.add(Outage.read(reader));
         }
         for (int left = reader.readCount(1); left > 0; left--) {
-            history.hasNotHeard(reader.readString(), reader.readVarint());
+            history.addUnreachable(reader.readString(), reader.readVarint());
         }
         reader.expectEnd();
         return history;

@@ -82,7 +82,7 @@ public record Subject(Kind kind, String account, String name) implements Compara
     }
 
     /** Returns the subject as alarms name it. */
-    public String forPeople() {
+    public String displayName() {
         return switch (kind) {
             case SERVICE -> "service";
             case TABLE -> (isAccount() ? "" : "table " + name + " of ") + "account " + account;

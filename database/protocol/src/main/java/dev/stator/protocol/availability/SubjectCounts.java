@@ -14,13 +14,14 @@ public final class SubjectCounts {
     /** Further subjects are counted together, as {@link Subject.Kind#others}. */
     public static final int SUBJECTS_MAX = 5_000;
 
-    private static final Comparator<Map.Entry<Subject, Counts>> WORST_FIRST =
-            Comparator.<Map.Entry<Subject, Counts>>comparingLong(each -> -each.getValue().failed())
+    private static final Comparator<Map.Entry<Subject, RequestCounts>> WORST_FIRST =
+            Comparator.<Map.Entry<Subject, RequestCounts>>comparingLong(
+                            each -> -each.getValue().failed())
                     .thenComparingLong(each -> -each.getValue().requests())
                     .thenComparing(Map.Entry::getKey);
 
     private final Subject.Kind kind;
-    private final Map<Subject, Counts> all = new LinkedHashMap<>();
+    private final Map<Subject, RequestCounts> all = new LinkedHashMap<>();
 
     public SubjectCounts(Subject.Kind kind) {
         this.kind = kind;
@@ -31,24 +32,25 @@ public final class SubjectCounts {
     }
 
     /** Returns the counts of a subject, to which the caller may add. */
-    public Counts of(Subject subject) {
-        Counts known = all.get(subject);
+    public RequestCounts of(Subject subject) {
+        RequestCounts known = all.get(subject);
         return known != null
                 ? known
                 : all.computeIfAbsent(
-                        all.size() < SUBJECTS_MAX ? subject : kind.others(), _ -> new Counts());
+                        all.size() < SUBJECTS_MAX ? subject : kind.others(),
+                        _ -> new RequestCounts());
     }
 
     public void add(SubjectCounts other) {
         other.forEach((subject, counts) -> of(subject).add(counts));
     }
 
-    public void forEach(BiConsumer<Subject, Counts> action) {
+    public void forEach(BiConsumer<Subject, RequestCounts> action) {
         all.forEach(action);
     }
 
     /** Returns those with the most failures, and then those with the most requests. */
-    List<Map.Entry<Subject, Counts>> worst(int limit) {
+    List<Map.Entry<Subject, RequestCounts>> worst(int limit) {
         return all.entrySet().stream().sorted(WORST_FIRST).limit(limit).toList();
     }
 
@@ -62,7 +64,7 @@ public final class SubjectCounts {
     void write(BinaryWriter writer) {
         writer.writeVarint(all.size());
         String account = "";
-        for (Map.Entry<Subject, Counts> each : all.entrySet()) {
+        for (Map.Entry<Subject, RequestCounts> each : all.entrySet()) {
             boolean isOther = !each.getKey().account().equals(account);
             account = each.getKey().account();
             writer.writeBoolean(isOther);

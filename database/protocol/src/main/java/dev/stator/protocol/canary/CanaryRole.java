@@ -2,10 +2,10 @@ package dev.stator.protocol.canary;
 
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.CanaryMessage;
-import dev.stator.protocol.messages.CanaryMessage.Entrance;
-import dev.stator.protocol.messages.CanaryMessage.Objection;
-import dev.stator.protocol.messages.CanaryMessage.Presence;
-import dev.stator.protocol.messages.CanaryMessage.Stamp;
+import dev.stator.protocol.messages.CanaryMessage.CanaryEndpoint;
+import dev.stator.protocol.messages.CanaryMessage.CanaryStatus;
+import dev.stator.protocol.messages.CanaryMessage.StatusId;
+import dev.stator.protocol.messages.CanaryMessage.WithdrawalVote;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
@@ -30,52 +30,56 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CanaryRole {
     private final NodeId self;
-    private final long run;
+    private final long incarnation;
     private final CanaryTiming timing;
     private final Consumer<Envelope> send;
     private final long startNanos;
-    private final Map<NodeId, Watched> watched = new TreeMap<>();
+    private final Map<NodeId, MonitoredNode> monitored = new TreeMap<>();
 
     /** The latest objection of each voter to this node. */
-    private final Map<NodeId, Objection> objections = new TreeMap<>();
+    private final Map<NodeId, WithdrawalVote> votes = new TreeMap<>();
 
     private Zones zones = new Zones(List.of());
     private @Nullable Voter voter;
-    private Optional<Entrance> entrance = Optional.empty();
+    private Optional<CanaryEndpoint> endpoint = Optional.empty();
     private boolean isReachableByOthers;
-    private long presenceDueNanos;
+    private long statusDueNanos;
 
     /**
      * An endpoint that this node's canary talks through.
      *
-     * @param isHeard whether the node was heard lately, so that the entrance is still its own
+     * @param isReachable whether the node was heard lately, so that the entrance is still its own
      * @param hasPassed whether a probe has ever passed there; only then do failures count
      * @param failure the problem, while the node fails
      */
-    public record Target(
+    public record ProbeTarget(
             ClusterNode node,
-            Entrance entrance,
-            boolean isHeard,
+            CanaryEndpoint endpoint,
+            boolean isReachable,
             boolean hasPassed,
             Optional<String> failure) {}
 
     /**
-     * @param run differs between the runs of the node's process
+     * @param incarnation differs between the runs of the node's process
      */
     public CanaryRole(
-            NodeId self, long run, CanaryTiming timing, Consumer<Envelope> send, long nowNanos) {
+            NodeId self,
+            long incarnation,
+            CanaryTiming timing,
+            Consumer<Envelope> send,
+            long nowNanos) {
         this.self = self;
-        this.run = run;
+        this.incarnation = incarnation;
         this.timing = timing;
         this.send = send;
         startNanos = nowNanos;
-        presenceDueNanos = nowNanos;
+        statusDueNanos = nowNanos;
     }
 
-    public void know(List<ClusterNode> nodes, long nowNanos) {
+    public void setNodes(List<ClusterNode> nodes, long nowNanos) {
         zones = new Zones(nodes);
-        watched.keySet().removeIf(node -> zones.find(node).isEmpty());
-        objections.keySet().removeIf(node -> !zones.isVoter(node));
+        monitored.keySet().removeIf(node -> zones.find(node).isEmpty());
+        votes.keySet().removeIf(node -> !zones.isVoter(node));
         if (!zones.isVoter(self)) {
             voter = null;
         } else if (voter == null) {
@@ -86,33 +90,36 @@ public final class CanaryRole {
     /**
      * @param byOthers false if only this node's own canary can connect
      */
-    public void open(Entrance opened, boolean byOthers) {
-        entrance = Optional.of(opened);
+    public void open(CanaryEndpoint opened, boolean byOthers) {
+        endpoint = Optional.of(opened);
         isReachableByOthers = byOthers;
     }
 
     /** Tells the canaries at once that the node stops, so that they count no failures. */
     public void close(long nowNanos) {
-        entrance = Optional.empty();
-        tellPresence(nowNanos);
+        endpoint = Optional.empty();
+        sendStatus(nowNanos);
     }
 
     public void onTick(long nowNanos) {
-        if (nowNanos - presenceDueNanos >= 0) {
-            tellPresence(nowNanos);
+        if (nowNanos - statusDueNanos >= 0) {
+            sendStatus(nowNanos);
         }
     }
 
-    private void tellPresence(long nowNanos) {
-        presenceDueNanos = nowNanos + timing.presenceNanos();
+    private void sendStatus(long nowNanos) {
+        statusDueNanos = nowNanos + timing.statusNanos();
         for (NodeId candidate : zones.candidates()) {
-            Optional<Entrance> told =
-                    entrance.filter(_ -> isReachableByOthers || candidate.equals(self));
-            tell(candidate, new Presence(new Stamp(run, nowNanos), told), nowNanos);
+            Optional<CanaryEndpoint> advertised =
+                    endpoint.filter(_ -> isReachableByOthers || candidate.equals(self));
+            sendTo(
+                    candidate,
+                    new CanaryStatus(new StatusId(incarnation, nowNanos), advertised),
+                    nowNanos);
         }
     }
 
-    private void tell(NodeId node, CanaryMessage message, long nowNanos) {
+    private void sendTo(NodeId node, CanaryMessage message, long nowNanos) {
         if (node.equals(self)) {
             receive(self, message, nowNanos);
         } else {
@@ -122,51 +129,55 @@ public final class CanaryRole {
 
     public void receive(NodeId from, CanaryMessage message, long nowNanos) {
         switch (message) {
-            case Presence presence ->
-                    zones.find(from).ifPresent(node -> onPresence(node, presence, nowNanos));
-            case Objection objection -> {
-                if (objection.stamp().run() == run && zones.isVoter(from)) {
-                    objections.merge(from, objection, CanaryRole::later);
+            case CanaryStatus status ->
+                    zones.find(from).ifPresent(node -> onStatus(node, status, nowNanos));
+            case WithdrawalVote vote -> {
+                if (vote.statusId().incarnation() == incarnation && zones.isVoter(from)) {
+                    votes.merge(from, vote, CanaryRole::later);
                 }
             }
         }
     }
 
-    private static Objection later(Objection one, Objection other) {
-        return one.stamp().sentNanos() - other.stamp().sentNanos() > 0 ? one : other;
+    private static WithdrawalVote later(WithdrawalVote one, WithdrawalVote other) {
+        return one.statusId().sentNanos() - other.statusId().sentNanos() > 0 ? one : other;
     }
 
-    private void onPresence(ClusterNode node, Presence presence, long nowNanos) {
-        watched.computeIfAbsent(node.node(), _ -> new Watched(timing, presence, nowNanos))
-                .hear(presence, nowNanos);
+    private void onStatus(ClusterNode node, CanaryStatus status, long nowNanos) {
+        monitored
+                .computeIfAbsent(node.node(), _ -> new MonitoredNode(timing, status, nowNanos))
+                .onStatus(status, nowNanos);
         if (voter != null) {
-            voter.objection(node, zones, watched, nowNanos)
+            voter.vote(node, zones, monitored, nowNanos)
                     .ifPresent(problem ->
-                            tell(node.node(), new Objection(presence.stamp(), problem), nowNanos));
+                            sendTo(
+                                    node.node(),
+                                    new WithdrawalVote(status.statusId(), problem),
+                                    nowNanos));
         }
     }
 
-    public void onProbe(NodeId node, Probe probe) {
-        Watched known = watched.get(node);
+    public void onProbe(NodeId node, CanaryProbe probe) {
+        MonitoredNode known = monitored.get(node);
         if (known != null) {
             known.add(probe);
         }
     }
 
     /** Returns the endpoints to probe; none unless this node runs its zone's canary. */
-    public List<Target> targets(long nowNanos) {
+    public List<ProbeTarget> targets(long nowNanos) {
         if (!runsCanary(nowNanos)) {
             return List.of();
         }
-        List<Target> targets = new ArrayList<>();
+        List<ProbeTarget> targets = new ArrayList<>();
         for (ClusterNode node : zones.nodes()) {
-            Watched known = watched.get(node.node());
-            if (known != null && known.entrance().isPresent()) {
+            MonitoredNode known = monitored.get(node.node());
+            if (known != null && known.endpoint().isPresent()) {
                 targets.add(
-                        new Target(
+                        new ProbeTarget(
                                 node,
-                                known.entrance().get(),
-                                known.isHeard(nowNanos),
+                                known.endpoint().get(),
+                                known.isReachable(nowNanos),
                                 known.hasPassed(),
                                 known.failure()));
             }
@@ -179,9 +190,9 @@ public final class CanaryRole {
             return voter != null;
         }
         return zones.voterOf(self)
-                .map(watched::get)
-                .map(first -> !first.isHeard(nowNanos))
-                .orElse(nowNanos - startNanos >= timing.heardNanos());
+                .map(monitored::get)
+                .map(first -> !first.isReachable(nowNanos))
+                .orElse(nowNanos - startNanos >= timing.reachableNanos());
     }
 
     /** Returns the time between two probes of one endpoint. */
@@ -191,13 +202,13 @@ public final class CanaryRole {
 
     /** Returns the withdrawal that holds now. */
     public Optional<Withdrawal> withdrawal(long nowNanos) {
-        objections.values().removeIf(objection -> leftNanos(objection, nowNanos) <= 0);
-        if (!zones.isMajority(objections.size())) {
+        votes.values().removeIf(vote -> leftNanos(vote, nowNanos) <= 0);
+        if (!zones.isMajority(votes.size())) {
             return Optional.empty();
         }
         List<Long> longestFirst =
-                objections.values().stream()
-                        .map(objection -> leftNanos(objection, nowNanos))
+                votes.values().stream()
+                        .map(vote -> leftNanos(vote, nowNanos))
                         .sorted(Comparator.reverseOrder())
                         .toList();
         int needed = 1;
@@ -205,7 +216,7 @@ public final class CanaryRole {
             needed++;
         }
         String reason =
-                objections.entrySet().stream()
+                votes.entrySet().stream()
                         .map(each ->
                                 "from zone %s (%s)"
                                         .formatted(
@@ -215,7 +226,7 @@ public final class CanaryRole {
         return Optional.of(new Withdrawal(nowNanos + longestFirst.get(needed - 1), reason));
     }
 
-    private long leftNanos(Objection objection, long nowNanos) {
-        return objection.stamp().sentNanos() + timing.objectionNanos() - nowNanos;
+    private long leftNanos(WithdrawalVote vote, long nowNanos) {
+        return vote.statusId().sentNanos() + timing.voteNanos() - nowNanos;
     }
 }

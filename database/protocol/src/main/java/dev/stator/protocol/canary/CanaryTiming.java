@@ -3,7 +3,7 @@ package dev.stator.protocol.canary;
 import java.util.concurrent.TimeUnit;
 
 /** The times of canaries. All follow from how often a node tells of its presence. */
-public record CanaryTiming(long presenceNanos) {
+public record CanaryTiming(long statusNanos) {
     public static final CanaryTiming DEFAULT = new CanaryTiming(TimeUnit.SECONDS.toNanos(2));
 
     /** A canary probes about this many endpoints in five seconds, however large the cluster. */
@@ -11,7 +11,7 @@ public record CanaryTiming(long presenceNanos) {
 
     /** Returns the time between two probes of one endpoint. */
     public long probeNanos(int nodes) {
-        return presenceNanos * 5 / 2 * Math.ceilDiv(Math.max(1, nodes), NODES_PER_STEP);
+        return statusNanos * 5 / 2 * Math.ceilDiv(Math.max(1, nodes), NODES_PER_STEP);
     }
 
     /** A probe says nothing once it is older. */
@@ -20,17 +20,17 @@ public record CanaryTiming(long presenceNanos) {
     }
 
     /** A node counts as heard for this long after a presence. */
-    long heardNanos() {
-        return presenceNanos * 7 / 2;
+    long reachableNanos() {
+        return statusNanos * 7 / 2;
     }
 
     /** An objection holds for this long after the presence that it answers was sent. */
-    long objectionNanos() {
-        return 5 * presenceNanos;
+    long voteNanos() {
+        return 5 * statusNanos;
     }
 
     /** A voter objects to no other zone for this long. The excess covers the drift of clocks. */
     long holdNanos() {
-        return objectionNanos() * 3 / 2;
+        return voteNanos() * 3 / 2;
     }
 }

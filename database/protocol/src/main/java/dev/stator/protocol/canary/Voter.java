@@ -29,9 +29,9 @@ final class Voter {
     }
 
     /** Returns the problem if the voter objects. The objection counts as sent. */
-    Optional<String> objection(
-            ClusterNode node, Zones zones, Map<NodeId, Watched> watched, long nowNanos) {
-        Watched suspect = watched.get(node.node());
+    Optional<String> vote(
+            ClusterNode node, Zones zones, Map<NodeId, MonitoredNode> monitored, long nowNanos) {
+        MonitoredNode suspect = monitored.get(node.node());
         long freshSinceNanos = nowNanos - timing.freshNanos(zones.size());
         if (suspect == null
                 || suspect.failure().isEmpty()
@@ -41,11 +41,11 @@ final class Voter {
             return Optional.empty();
         }
         for (ClusterNode other : zones.nodes()) {
-            if (other.zone().equals(node.zone()) || other.leaves()) {
+            if (other.zone().equals(node.zone()) || other.isDraining()) {
                 continue;
             }
-            Watched known = watched.get(other.node());
-            if (known == null || !known.isHeard(nowNanos)) {
+            MonitoredNode known = monitored.get(other.node());
+            if (known == null || !known.isReachable(nowNanos)) {
                 return Optional.empty();
             }
             if (other.has(NodeRole.ROUTER)

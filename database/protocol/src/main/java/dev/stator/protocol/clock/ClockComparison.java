@@ -19,9 +19,9 @@ public final class ClockComparison {
     public static final long SEND_EVERY_MILLIS = 2_000;
 
     /** Of so many readings, and of so many answers, the one counts that was held up least. */
-    private static final int PROOFS = 5;
+    private static final int SAMPLES = 5;
 
-    private static final long FORGOTTEN_MILLIS = 15_000;
+    private static final long EXPIRY_MILLIS = 15_000;
 
     private final Map<NodeId, Peer> peers = new TreeMap<>();
 
@@ -29,12 +29,12 @@ public final class ClockComparison {
     private final Map<NodeId, Long> sentOffsets = new TreeMap<>();
 
     /** The last lower bounds of some value. */
-    private static final class Proofs {
-        private final long[] millis = new long[PROOFS];
+    private static final class LowerBounds {
+        private final long[] millis = new long[SAMPLES];
         private long count;
 
         void add(long bound) {
-            millis[(int) (count++ % PROOFS)] = bound;
+            millis[(int) (count++ % SAMPLES)] = bound;
         }
 
         void limitTo(long bound) {
@@ -42,7 +42,7 @@ public final class ClockComparison {
         }
 
         long best() {
-            return Arrays.stream(millis, 0, (int) Math.min(count, PROOFS))
+            return Arrays.stream(millis, 0, (int) Math.min(count, SAMPLES))
                     .max()
                     .orElse(-Long.MAX_VALUE);
         }
@@ -50,16 +50,16 @@ public final class ClockComparison {
 
     /** How far another node's wall clock is above this node's monotonic clock, and below it. */
     private static final class Peer {
-        private final Proofs above = new Proofs();
-        private final Proofs below = new Proofs();
-        private long heardMillis;
+        private final LowerBounds above = new LowerBounds();
+        private final LowerBounds below = new LowerBounds();
+        private long lastContactMillis;
 
         long lowest() {
             return above.best();
         }
 
         long negatedHighest() {
-            boolean neverAnswers = below.count == 0 && above.count >= PROOFS; // An early release.
+            boolean neverAnswers = below.count == 0 && above.count >= SAMPLES; // An early release.
             return neverAnswers ? -above.best() : below.best();
         }
     }
@@ -74,14 +74,14 @@ public final class ClockComparison {
     }
 
     /** Takes another node's reading. */
-    public void heard(NodeId from, long itsMillis, long monotonicMillis) {
+    public void onReading(NodeId from, long itsMillis, long monotonicMillis) {
         Peer peer = peerOf(from, monotonicMillis);
         peer.above.add(itsMillis - monotonicMillis);
         peer.below.limitTo(monotonicMillis - itsMillis);
     }
 
     /** Takes how far the last reading of this node was ahead of another's clock. */
-    public void answered(NodeId from, long aheadMillis, long monotonicMillis) {
+    public void onAnswer(NodeId from, long aheadMillis, long monotonicMillis) {
         Long sent = sentOffsets.get(from);
         if (sent != null) {
             Peer peer = peerOf(from, monotonicMillis);
@@ -91,9 +91,9 @@ public final class ClockComparison {
     }
 
     private Peer peerOf(NodeId node, long monotonicMillis) {
-        peers.values().removeIf(peer -> monotonicMillis - peer.heardMillis >= FORGOTTEN_MILLIS);
+        peers.values().removeIf(peer -> monotonicMillis - peer.lastContactMillis >= EXPIRY_MILLIS);
         Peer peer = peers.computeIfAbsent(node, _ -> new Peer());
-        peer.heardMillis = monotonicMillis;
+        peer.lastContactMillis = monotonicMillis;
         return peer;
     }
 
@@ -104,7 +104,7 @@ public final class ClockComparison {
         return new ClockMajority(
                 most,
                 boundsOf((clocks + 1) / 2),
-                monotonicMillis + FORGOTTEN_MILLIS,
+                monotonicMillis + EXPIRY_MILLIS,
                 most.offMillis(wallMillis, monotonicMillis));
     }
 

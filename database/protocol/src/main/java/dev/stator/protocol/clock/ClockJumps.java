@@ -1,9 +1,9 @@
 package dev.stator.protocol.clock;
 
-import static dev.stator.protocol.format.Dating.TOLERANCE_MICROS;
+import static dev.stator.protocol.format.TimeRecord.TOLERANCE_MICROS;
 
-import dev.stator.protocol.format.Dating;
-import dev.stator.protocol.format.Dating.Doubt;
+import dev.stator.protocol.format.TimeRecord;
+import dev.stator.protocol.format.TimeRecord.UncertainInterval;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * <p>A jump is a difference between two readings by leaders. So a clock that goes wrong and is
  * corrected between two readings leaves no interval. A first jump counts as of its reading, since
  * the entry that is made then may have a wrong time. A further one may be the correction, and
- * counts as of the last step that {@link #watch} has seen.
+ * counts as of the last step that {@link #onTick} has seen.
  */
 public final class ClockJumps {
     /** Several marks tell of a jump, since no other node has a copy of a mark. */
@@ -43,8 +43,8 @@ public final class ClockJumps {
 
     private long steadySinceMonotonicMicros;
 
-    private Doubt ofJumps = Doubt.NONE;
-    private Doubt present = Doubt.NONE;
+    private UncertainInterval ofJumps = UncertainInterval.NONE;
+    private UncertainInterval present = UncertainInterval.NONE;
 
     /**
      * @param disputedMicros see {@link ClockMajority#disputedMillis}
@@ -57,7 +57,7 @@ public final class ClockJumps {
     }
 
     /** Returns the interval for what is made at this reading of the wall clock. */
-    public Doubt doubtAt(long nowMicros) {
+    public UncertainInterval uncertaintyAt(long nowMicros) {
         for (int i = 0; i < READINGS_MAX && nowMicros != lastMicros; i++) {
             long monotonic = monotonicMicros.getAsLong();
             long wall = wallMicros.getAsLong();
@@ -74,7 +74,7 @@ public final class ClockJumps {
      * To be called with each tick. Otherwise a correction would count as of the next leadership,
      * and take the times until then, which may have been offered for restores.
      */
-    public void watch() {
+    public void onTick() {
         long wall = wallMicros.getAsLong();
         noteStep(wall, monotonicMicros.getAsLong());
     }
@@ -90,11 +90,11 @@ public final class ClockJumps {
     private void read(long wall, long monotonic, long disputed) {
         noteStep(wall, monotonic);
         if (monotonic - jumpedAtMonotonicMicros >= MEMORY_MICROS) {
-            ofJumps = Doubt.NONE;
+            ofJumps = UncertainInterval.NONE;
         }
         long expected = monotonic + offsetMicros;
-        boolean hasLedLately = lastMicros != 0 && expected - lastMicros < MEMORY_MICROS;
-        if (hasLedLately && Math.abs(wall - expected) > TOLERANCE_MICROS) {
+        boolean hasLedRecently = lastMicros != 0 && expected - lastMicros < MEMORY_MICROS;
+        if (hasLedRecently && Math.abs(wall - expected) > TOLERANCE_MICROS) {
             long agoMicros = ofJumps.isEmpty() ? 0 : monotonic - steadySinceMonotonicMicros;
             ofJumps = afterJump(expected, wall, agoMicros);
             jumpedAtMonotonicMicros = monotonic;
@@ -102,24 +102,29 @@ public final class ClockJumps {
         lastMicros = wall;
         offsetMicros = wall - monotonic;
         steadyOffsetMicros = offsetMicros;
-        present = disputed == 0 ? ofJumps : ofJumps.and(Doubt.between(wall, wall + disputed));
+        present =
+                disputed == 0
+                        ? ofJumps
+                        : ofJumps.and(UncertainInterval.between(wall, wall + disputed));
     }
 
-    private Doubt afterJump(long expected, long wall, long agoMicros) {
-        if (expected - wall > Dating.SET_BACK_MICROS_MAX) {
+    private UncertainInterval afterJump(long expected, long wall, long agoMicros) {
+        if (expected - wall > TimeRecord.SET_BACK_MICROS_MAX) {
             return ofJumps.below(wall); // The archive sees so long a jump by itself.
         }
         return wall > expected
-                ? ofJumps.and(Doubt.between(expected - agoMicros, wall - agoMicros))
+                ? ofJumps.and(UncertainInterval.between(expected - agoMicros, wall - agoMicros))
                 : afterSetBack(expected - agoMicros, wall - agoMicros);
     }
 
-    private Doubt afterSetBack(long fromMicros, long toMicros) {
+    private UncertainInterval afterSetBack(long fromMicros, long toMicros) {
         long micros = fromMicros - toMicros;
         boolean undoes =
                 Math.abs(ofJumps.toMicros() - ofJumps.fromMicros() - micros) <= TOLERANCE_MICROS;
         return undoes
-                ? new Doubt(ofJumps.fromMicros(), fromMicros, false)
-                : ofJumps.and(new Doubt(toMicros - Dating.AHEAD_BEFORE_MICROS, fromMicros, false));
+                ? new UncertainInterval(ofJumps.fromMicros(), fromMicros, false)
+                : ofJumps.and(
+                        new UncertainInterval(
+                                toMicros - TimeRecord.AHEAD_BEFORE_MICROS, fromMicros, false));
     }
 }

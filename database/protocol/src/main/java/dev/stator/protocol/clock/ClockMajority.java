@@ -1,7 +1,7 @@
 package dev.stator.protocol.clock;
 
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,7 +18,7 @@ public record ClockMajority(Bounds most, Bounds half, long untilMillis, long off
     public static final ClockMajority NONE = new ClockMajority(Bounds.NONE, Bounds.NONE, 0, 0);
 
     private static final long TOLERANCE_MILLIS =
-            TimeUnit.MICROSECONDS.toMillis(Dating.TOLERANCE_MICROS);
+            TimeUnit.MICROSECONDS.toMillis(TimeRecord.TOLERANCE_MICROS);
 
     /** A drifting clock is left before that is a jump, so it leaves no uncertain time. */
     private static final long OWN_OFF_MILLIS_MAX = TOLERANCE_MILLIS / 2;

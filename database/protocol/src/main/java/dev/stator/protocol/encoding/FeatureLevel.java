@@ -49,7 +49,7 @@ public final class FeatureLevel {
     public static final int SPLITS = 6;
 
     /** A busy sender of a snapshot has the receiver slow down all of them. */
-    public static final int SHARED_PACE = 6;
+    public static final int SHARED_PACING = 6;
 
     /** No item and no message to or from MemDS holds all partitions of a table. */
     public static final int PARTITIONS_APART = 6;
@@ -58,13 +58,13 @@ public final class FeatureLevel {
     public static final int SHARDS_CHOSEN = 7;
 
     /** All nodes name their authority when they connect, so a node answers nobody who does not. */
-    public static final int SILENT_PORT = 7;
+    public static final int NODES_ONLY_PORT = 7;
 
     /** Nodes are told which groups have ended, and their WALs forget these. */
     public static final int GROUPS_END = 7;
 
     /** Messages of several groups go to another process in one. */
-    public static final int BUNDLES = 8;
+    public static final int MESSAGE_BATCHES = 8;
 
     /** Leaders tell MemDS of their splits. */
     public static final int SPLITS_ANNOUNCED = 7;
@@ -82,10 +82,10 @@ public final class FeatureLevel {
     public static final int HEALTH = 9;
 
     /** Each process tells others of its history and its alarms. */
-    public static final int WATCH = 9;
+    public static final int MONITOR = 9;
 
     /** Nodes answer the inquiry of a node that starts, and refuse its second process. */
-    public static final int START_INQUIRY = 9;
+    public static final int START_CHECK = 9;
 
     /** Calls of clients carry their deadline, and nodes refuse them under overload. */
     public static final int DEADLINES = 9;
@@ -115,7 +115,7 @@ public final class FeatureLevel {
     public static final int HEAT_MAP = 9;
 
     /** Replicas fetch the stream records that they lack from other nodes. */
-    public static final int HEALED_STREAMS = 10;
+    public static final int STREAM_REPAIRS = 10;
 
     /** Canaries have a table, and nodes tell them where they listen. */
     public static final int CANARIES = 9;
@@ -133,7 +133,7 @@ public final class FeatureLevel {
     public static final int STORE_PROBE = 10;
 
     /** Entries and marks tell the archive when they were made, where a clock was wrong. */
-    public static final int DATINGS = 10;
+    public static final int TIME_RECORDS = 10;
 
     /** The history of availability has the times without a quorum, and without leaders. */
     public static final int OUTAGES = 10;
@@ -142,7 +142,7 @@ public final class FeatureLevel {
     public static final int METRIC_HISTORY = 10;
 
     /** An import keeps its KMSMasterKeyId, and a prefix may have leading and repeated slashes. */
-    public static final int TRANSFERS_AS_SENT = 10;
+    public static final int IMPORTS_AS_SENT = 10;
 
     /** A leader asks for a split beside a hot key, and auto-admin limits such splits. */
     public static final int HOT_KEYS = 10;
@@ -225,7 +225,7 @@ public final class FeatureLevel {
     public static final int ARCHIVE_CHECKS = 11;
 
     /** The name of a layer says that its writer has read it back. */
-    public static final int READ_BACK_LAYERS = 11;
+    public static final int READ_BACK_RUNS = 11;
 
     /** The system group lists the tables of which the archive has a point in time. */
     public static final int PROTECTED_TABLES = 11;
@@ -269,7 +269,7 @@ public final class FeatureLevel {
                     "The nodes of the cluster cannot be listed and changed before all of them run a"
                             + " version of Stator that can do it");
 
-    public static final ApiError NO_TRANSFERS_YET =
+    public static final ApiError NO_IMPORT_EXPORT_YET =
             new ApiError.Validation(
                     "Exports and imports are not available before all nodes of the cluster run a version of Stator that has them");
 

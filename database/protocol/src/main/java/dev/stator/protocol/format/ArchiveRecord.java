@@ -25,8 +25,8 @@ public sealed interface ArchiveRecord {
     long lsn();
 
     /** Of a mark, from feature level 10 on; of an entry, where its command has one. */
-    default Dating dating() {
-        return Dating.NONE;
+    default TimeRecord timeRecord() {
+        return TimeRecord.NONE;
     }
 
     /**
@@ -34,10 +34,15 @@ public sealed interface ArchiveRecord {
      *
      * @param versions what it does to a table's items; empty for a placeholder
      */
-    record Entry(GroupId group, TableId table, long lsn, List<Version> versions, Dating dating)
+    record Entry(
+            GroupId group,
+            TableId table,
+            long lsn,
+            List<ItemVersion> versions,
+            TimeRecord timeRecord)
             implements ArchiveRecord {
-        public Entry(GroupId group, TableId table, long lsn, List<Version> versions) {
-            this(group, table, lsn, versions, Dating.NONE);
+        public Entry(GroupId group, TableId table, long lsn, List<ItemVersion> versions) {
+            this(group, table, lsn, versions, TimeRecord.NONE);
         }
 
         public Entry {
@@ -51,32 +56,32 @@ public sealed interface ArchiveRecord {
 
     /**
      * A leader's promise: no change of a key in the range with a timestamp up to {@code
-     * settledMicros} has an LSN above this one, in this group or in a later child.
+     * closedMicros} has an LSN above this one, in this group or in a later child.
      *
      * @param range what splits have left of the group's range at the LSN
-     * @param demand the last demand that the node had heard before the mark, or zero. So every
-     *     write that was acknowledged before that demand has an LSN up to this one
+     * @param uploadRequest the last demand that the node had heard before the mark, or zero. So
+     *     every write that was acknowledged before that demand has an LSN up to this one
      */
-    record Mark(
+    record Watermark(
             GroupId group,
             TableId table,
             long lsn,
             KeyRange range,
-            long settledMicros,
-            long demand,
-            Dating dating)
+            long closedMicros,
+            long uploadRequest,
+            TimeRecord timeRecord)
             implements ArchiveRecord {
         /** The demand of a mark after which no change follows, because the table is deleted. */
         public static final long LAST = Long.MAX_VALUE;
 
-        public Mark(
+        public Watermark(
                 GroupId group,
                 TableId table,
                 long lsn,
                 KeyRange range,
-                long settledMicros,
-                long demand) {
-            this(group, table, lsn, range, settledMicros, demand, Dating.NONE);
+                long closedMicros,
+                long uploadRequest) {
+            this(group, table, lsn, range, closedMicros, uploadRequest, TimeRecord.NONE);
         }
     }
 
@@ -84,13 +89,18 @@ public sealed interface ArchiveRecord {
      * The next items of a base at the LSN, in the order of their keys. A base may be given up after
      * any page.
      *
-     * @param baseId tells the bases of one node apart
+     * @param copyId tells the bases of one node apart
      * @param page counts from 0
      */
-    record BasePage(
-            GroupId group, TableId table, long lsn, long baseId, int page, List<Version> versions)
+    record FullCopyPage(
+            GroupId group,
+            TableId table,
+            long lsn,
+            long copyId,
+            int page,
+            List<ItemVersion> versions)
             implements ArchiveRecord {
-        public BasePage {
+        public FullCopyPage {
             versions = List.copyOf(versions);
         }
     }
@@ -101,11 +111,11 @@ public sealed interface ArchiveRecord {
      * @param pages zero for a partition without items
      * @param validFromMicros the highest timestamp of its items and of all deletes up to the LSN
      */
-    record BaseEnd(
+    record FullCopyEnd(
             GroupId group,
             TableId table,
             long lsn,
-            long baseId,
+            long copyId,
             int pages,
             KeyRange range,
             long validFromMicros)
@@ -117,7 +127,7 @@ public sealed interface ArchiveRecord {
      *
      * @param lsn of the last entry
      */
-    record Digest(GroupId group, TableId table, long lsn, int entries, long digest)
+    record EntriesDigest(GroupId group, TableId table, long lsn, int entries, long digest)
             implements ArchiveRecord {}
 
     /**
@@ -125,9 +135,9 @@ public sealed interface ArchiveRecord {
      *
      * @param item the bytes of a {@link StoredItem}, or null for a delete
      */
-    record Version(PlacementKey key, long timestampMicros, @Nullable Bytes item) {
-        public Version at(long micros) {
-            return new Version(key, micros, item);
+    record ItemVersion(PlacementKey key, long timestampMicros, @Nullable Bytes item) {
+        public ItemVersion at(long micros) {
+            return new ItemVersion(key, micros, item);
         }
     }
 }

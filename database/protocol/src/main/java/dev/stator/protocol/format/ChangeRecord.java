@@ -66,7 +66,7 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
                     Command.Prepared _,
                     Command.TableDefined _,
                     Command.TombstonePurged _,
-                    Command.RecordsTrimmed _,
+                    Command.RecordsTruncated _,
                     Command.RecordsInLog _,
                     Command.Scrubbed _,
                     Command.TimestampsBounded _,

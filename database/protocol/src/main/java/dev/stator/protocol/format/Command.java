@@ -4,7 +4,7 @@ import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.scrub.ScrubState;
@@ -88,7 +88,7 @@ public sealed interface Command {
             EncodedCommand change,
             Optional<StreamRecord> record,
             ExpiryMove expiry,
-            Optional<Stamp> stamp)
+            Optional<VersionStamp> stamp)
             implements Command {
         public TrackedChange(
                 EncodedCommand change, Optional<StreamRecord> record, ExpiryMove expiry) {
@@ -107,7 +107,7 @@ public sealed interface Command {
      * @param round of the tombstone that a delete leaves; zero for a put
      * @param isLocal whether this region has made the write, and sends it to the others
      */
-    record Stamp(Version version, long round, boolean isLocal) {
+    record VersionStamp(Version version, long round, boolean isLocal) {
         /** Returns null for a put. */
         public @Nullable Tombstone tombstone() {
             return version.isDelete() ? new Tombstone(version, round) : null;
@@ -144,7 +144,7 @@ public sealed interface Command {
      *
      * @param change with the timestamp of the transaction; empty where the item stays as it is
      */
-    record Prepared(PlacementKey key, TransactionMark mark, Optional<Change> change)
+    record Prepared(PlacementKey key, TransactionIntent intent, Optional<Change> change)
             implements Command {}
 
     /**
@@ -193,9 +193,9 @@ public sealed interface Command {
      *
      * @param dropsTombstones whether the table stops being global with this entry
      */
-    record TableDefined(TableCatalog catalog, boolean dropsTombstones) implements Command {
-        public TableDefined(TableCatalog catalog) {
-            this(catalog, false);
+    record TableDefined(TableMetadata metadata, boolean dropsTombstones) implements Command {
+        public TableDefined(TableMetadata metadata) {
+            this(metadata, false);
         }
     }
 
@@ -204,7 +204,7 @@ public sealed interface Command {
      *
      * @param upToBytes of all change records that there ever were up to this one
      */
-    record RecordsTrimmed(long upToLsn, long upToBytes) implements Command {}
+    record RecordsTruncated(long upToLsn, long upToBytes) implements Command {}
 
     /** Change records above this entry are read from the log, and get no rows in the store. */
     record RecordsInLog() implements Command {}
@@ -226,7 +226,7 @@ public sealed interface Command {
      *
      * @param range of the child; the parent ends where that begins
      * @param members of the child: those of the parent
-     * @param catalog of both from now on; the stream's last shard begins with this entry
+     * @param metadata of both from now on; the stream's last shard begins with this entry
      * @param positions of a partition of an index, by the partition of its table
      * @param prepared what transactions have prepared in the child's range
      */
@@ -234,7 +234,7 @@ public sealed interface Command {
             GroupId child,
             KeyRange range,
             List<Member> members,
-            Optional<TableCatalog> catalog,
+            Optional<TableMetadata> metadata,
             SortedMap<GroupId, FeedPosition> positions,
             List<Prepared> prepared)
             implements Command {

@@ -11,7 +11,7 @@ import dev.stator.model.table.TableDescriptorCodec;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.VersionFields;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.scrub.ScrubState;
@@ -73,7 +73,7 @@ public final class CommandCodec {
 
     private static final int KIND_RECORDED_CHANGES = 2;
     private static final int KIND_INDEXES_DEFINED = 3;
-    private static final int KIND_RECORDS_TRIMMED = 4;
+    private static final int KIND_RECORDS_TRUNCATED = 4;
     private static final int KIND_INDEX_CHANGES = 5;
     private static final int KIND_COLLECTION_CHANGES = 6;
     private static final int KIND_PREPARED = 7;
@@ -102,10 +102,10 @@ public final class CommandCodec {
     private static final int HEADER_BYTES = 8;
 
     /** About what a mark takes, and the key beside it. */
-    private static final int MARK_BYTES = 200;
+    private static final int INTENT_BYTES = 200;
 
     /** About what the catalog of a few indexes takes. */
-    private static final int CATALOG_BYTES = 4_096;
+    private static final int METADATA_BYTES = 4_096;
 
     /** What a change takes besides its key and the attributes of its item. */
     private static final int CHANGE_OVERHEAD_BYTES = 80;
@@ -119,7 +119,7 @@ public final class CommandCodec {
             case Command.CollectionChanges changes -> encode(changes);
             case Command.TrackedChange tracked -> encode(tracked);
             case Command.ExpiriesChanged changed -> {
-                BinaryWriter writer = start(KIND_EXPIRIES_CHANGED, CATALOG_BYTES);
+                BinaryWriter writer = start(KIND_EXPIRIES_CHANGED, METADATA_BYTES);
                 ExpiryFields.write(writer, changed);
                 yield writer.toByteArray();
             }
@@ -127,13 +127,13 @@ public final class CommandCodec {
             case Command.TransactionFinished finished -> encode(finished);
             case Command.TableDefined defined -> encode(defined);
             case Command.TombstonePurged(PlacementKey key, long micros) -> {
-                BinaryWriter writer = start(KIND_TOMBSTONE_PURGED, MARK_BYTES);
+                BinaryWriter writer = start(KIND_TOMBSTONE_PURGED, INTENT_BYTES);
                 writer.writeBytes(key.bytes());
                 writer.writeFixed64(micros);
                 yield writer.toByteArray();
             }
-            case Command.RecordsTrimmed(long upToLsn, long upToBytes) -> {
-                BinaryWriter writer = start(KIND_RECORDS_TRIMMED, HEADER_BYTES);
+            case Command.RecordsTruncated(long upToLsn, long upToBytes) -> {
+                BinaryWriter writer = start(KIND_RECORDS_TRUNCATED, HEADER_BYTES);
                 writer.writeVarint(upToLsn);
                 writer.writeVarint(upToBytes);
                 yield writer.toByteArray();
@@ -141,7 +141,7 @@ public final class CommandCodec {
             case Command.RecordsInLog _ -> start(KIND_RECORDS_IN_LOG, HEADER_BYTES).toByteArray();
             case Command.IndexChanges changes -> encode(changes);
             case Command.Scrubbed(ScrubState state) -> {
-                BinaryWriter writer = start(KIND_SCRUBBED, MARK_BYTES);
+                BinaryWriter writer = start(KIND_SCRUBBED, INTENT_BYTES);
                 state.write(writer);
                 yield writer.toByteArray();
             }
@@ -151,7 +151,7 @@ public final class CommandCodec {
                 yield writer.toByteArray();
             }
             case Command.SplitOff split -> {
-                BinaryWriter writer = start(KIND_SPLIT_OFF, CATALOG_BYTES);
+                BinaryWriter writer = start(KIND_SPLIT_OFF, METADATA_BYTES);
                 SplitFields.write(writer, split);
                 yield writer.toByteArray();
             }
@@ -177,12 +177,12 @@ public final class CommandCodec {
      * Whether an encoded command has to wait where the disk is full: all others end what was begun,
      * or say how a table is. Told without decoding it.
      */
-    public static boolean needsRoom(byte[] command) {
+    public static boolean needsFreeSpace(byte[] command) {
         return switch (command.length > 1 ? command[1] : 0) {
             case KIND_INDEXES_DEFINED,
                     KIND_TABLE_WITH_STREAM_DEFINED,
                     KIND_TOMBSTONES_DROPPED,
-                    KIND_RECORDS_TRIMMED,
+                    KIND_RECORDS_TRUNCATED,
                     KIND_RECORDS_IN_LOG,
                     KIND_SPLIT_DECLINED,
                     KIND_TRANSACTION_FINISHED ->
@@ -250,7 +250,7 @@ public final class CommandCodec {
         writer.writeVarint(tracked.expiry().fromSeconds());
         writer.writeVarint(tracked.expiry().toSeconds());
         if (tracked.stamp().isPresent()) {
-            Command.Stamp stamp = tracked.stamp().get();
+            Command.VersionStamp stamp = tracked.stamp().get();
             VersionFields.write(writer, stamp.version());
             writer.writeVarint(stamp.round());
             writer.writeBoolean(stamp.isLocal());
@@ -268,7 +268,7 @@ public final class CommandCodec {
                 new Command.ExpiryMove(reader.readVarint(), reader.readVarint()),
                 stamped
                         ? Optional.of(
-                                new Command.Stamp(
+                                new Command.VersionStamp(
                                         VersionFields.readVersion(reader),
                                         reader.readVarint(),
                                         reader.readBoolean()))
@@ -277,9 +277,9 @@ public final class CommandCodec {
 
     private static byte[] encode(Command.Prepared prepared) {
         List<Change> changes = prepared.change().map(List::of).orElse(List.of());
-        BinaryWriter writer = start(KIND_PREPARED, MARK_BYTES + expectedBytes(changes));
+        BinaryWriter writer = start(KIND_PREPARED, INTENT_BYTES + expectedBytes(changes));
         writer.writeBytes(prepared.key().bytes());
-        write(writer, prepared.mark());
+        write(writer, prepared.intent());
         writer.writeBoolean(prepared.change().isPresent());
         prepared.change().ifPresent(change -> write(writer, change));
         return writer.toByteArray();
@@ -287,7 +287,7 @@ public final class CommandCodec {
 
     private static byte[] encode(Command.TransactionFinished finished) {
         int bytes = finished.change().map(EncodedCommand::sizeBytes).orElse(0);
-        BinaryWriter writer = start(KIND_TRANSACTION_FINISHED, MARK_BYTES + bytes);
+        BinaryWriter writer = start(KIND_TRANSACTION_FINISHED, INTENT_BYTES + bytes);
         writer.writeBytes(finished.key().bytes());
         write(writer, finished.transaction());
         writer.writeBoolean(finished.change().isPresent());
@@ -301,10 +301,10 @@ public final class CommandCodec {
         command.writeTo(writer);
     }
 
-    private static void write(BinaryWriter writer, TransactionMark mark) {
-        write(writer, mark.id());
-        writer.writeString(mark.ledgerKey());
-        writer.writeFixed64(mark.timestampMicros());
+    private static void write(BinaryWriter writer, TransactionIntent intent) {
+        write(writer, intent.id());
+        writer.writeString(intent.ledgerKey());
+        writer.writeFixed64(intent.timestampMicros());
     }
 
     private static void write(BinaryWriter writer, TransactionId id) {
@@ -314,11 +314,11 @@ public final class CommandCodec {
 
     private static Command.Prepared readPrepared(BinaryReader reader) {
         PlacementKey key = new PlacementKey(reader.readBytes());
-        TransactionMark mark =
-                new TransactionMark(readId(reader), reader.readString(), reader.readFixed64());
+        TransactionIntent intent =
+                new TransactionIntent(readId(reader), reader.readString(), reader.readFixed64());
         return new Command.Prepared(
                 key,
-                mark,
+                intent,
                 reader.readBoolean() ? Optional.of(readChange(reader)) : Optional.empty());
     }
 
@@ -335,23 +335,23 @@ public final class CommandCodec {
     }
 
     private static byte[] encode(Command.TableDefined defined) {
-        TableCatalog catalog = defined.catalog();
-        boolean streamed = catalog.stream().isPresent();
+        TableMetadata metadata = defined.metadata();
+        boolean streamed = metadata.stream().isPresent();
         int kind = streamed ? KIND_TABLE_WITH_STREAM_DEFINED : KIND_INDEXES_DEFINED;
         BinaryWriter writer =
-                start(defined.dropsTombstones() ? KIND_TOMBSTONES_DROPPED : kind, CATALOG_BYTES);
+                start(defined.dropsTombstones() ? KIND_TOMBSTONES_DROPPED : kind, METADATA_BYTES);
         if (defined.dropsTombstones()) {
             writer.writeBoolean(streamed);
         }
-        writer.writeVarint(catalog.version());
-        ItemCodec.write(writer, TableDescriptorCodec.toItem(catalog.definition()));
-        writer.writeVarint(catalog.since().size());
-        catalog.since()
+        writer.writeVarint(metadata.version());
+        ItemCodec.write(writer, TableDescriptorCodec.toItem(metadata.definition()));
+        writer.writeVarint(metadata.since().size());
+        metadata.since()
                 .forEach((index, lsn) -> {
                     writer.writeVarint(index.value());
                     writer.writeVarint(lsn);
                 });
-        catalog.stream().ifPresent(bounds -> StreamFields.write(writer, bounds));
+        metadata.stream().ifPresent(bounds -> StreamFields.write(writer, bounds));
         return writer.toByteArray();
     }
 
@@ -413,26 +413,26 @@ public final class CommandCodec {
     public static Command decode(EncodedCommand encoded) {
         BinaryReader reader = encoded.reader();
         Command command = read(reader);
-        var _ = readDating(reader);
+        var _ = readTimeRecord(reader);
         return command;
     }
 
     /** Returns an encoded command with its dating, if it has one, behind it. */
-    public static byte[] dated(byte[] command, Dating dating) {
-        if (!dating.isPresent()) {
+    public static byte[] withTimeRecord(byte[] command, TimeRecord timeRecord) {
+        if (!timeRecord.isPresent()) {
             return command;
         }
-        BinaryWriter writer = new BinaryWriter(command.length + MARK_BYTES);
+        BinaryWriter writer = new BinaryWriter(command.length + INTENT_BYTES);
         writer.writeRaw(command);
-        dating.write(writer);
+        timeRecord.write(writer);
         return writer.toByteArray();
     }
 
     /** Reads what follows a command, up to the end. */
-    public static Dating readDating(BinaryReader reader) {
-        Dating dating = reader.remaining() == 0 ? Dating.NONE : Dating.read(reader);
+    public static TimeRecord readTimeRecord(BinaryReader reader) {
+        TimeRecord timeRecord = reader.remaining() == 0 ? TimeRecord.NONE : TimeRecord.read(reader);
         reader.expectEnd();
-        return dating;
+        return timeRecord;
     }
 
     /** Reads a command up to its dating. */
@@ -445,11 +445,11 @@ public final class CommandCodec {
         return switch (kind) {
             case KIND_CHANGES -> new Command.Changes(readChanges(reader));
             case KIND_RECORDED_CHANGES -> readRecordedChanges(reader);
-            case KIND_INDEXES_DEFINED -> new Command.TableDefined(readCatalog(reader, false));
+            case KIND_INDEXES_DEFINED -> new Command.TableDefined(readMetadata(reader, false));
             case KIND_TABLE_WITH_STREAM_DEFINED ->
-                    new Command.TableDefined(readCatalog(reader, true));
-            case KIND_RECORDS_TRIMMED ->
-                    new Command.RecordsTrimmed(reader.readVarint(), reader.readVarint());
+                    new Command.TableDefined(readMetadata(reader, true));
+            case KIND_RECORDS_TRUNCATED ->
+                    new Command.RecordsTruncated(reader.readVarint(), reader.readVarint());
             case KIND_RECORDS_IN_LOG -> new Command.RecordsInLog();
             case KIND_SCRUBBED -> new Command.Scrubbed(ScrubState.read(reader));
             case KIND_TIMESTAMPS_BOUNDED -> new Command.TimestampsBounded(reader.readFixed64());
@@ -465,7 +465,7 @@ public final class CommandCodec {
                     new Command.TombstonePurged(
                             new PlacementKey(reader.readBytes()), reader.readFixed64());
             case KIND_TOMBSTONES_DROPPED ->
-                    new Command.TableDefined(readCatalog(reader, reader.readBoolean()), true);
+                    new Command.TableDefined(readMetadata(reader, reader.readBoolean()), true);
             case KIND_EXPIRIES_CHANGED -> ExpiryFields.read(reader);
             case KIND_PREPARED -> readPrepared(reader);
             case KIND_TRANSACTION_FINISHED -> readFinished(reader);
@@ -522,7 +522,7 @@ public final class CommandCodec {
                 new Command.RecordedChanges(changes, before), recorded, effects);
     }
 
-    private static TableCatalog readCatalog(BinaryReader reader, boolean streamed) {
+    private static TableMetadata readMetadata(BinaryReader reader, boolean streamed) {
         long version = reader.readVarint();
         TableDefinition definition =
                 TableDescriptorCodec.definitionFromItem(ItemCodec.readItem(reader));
@@ -531,7 +531,7 @@ public final class CommandCodec {
             TableId index = new TableId(reader.readVarint());
             since.put(index, reader.readVarint());
         }
-        return new TableCatalog(
+        return new TableMetadata(
                 version,
                 definition,
                 since,

@@ -41,7 +41,7 @@ import java.util.Optional;
 public record PartitionState(
         Ballot appliedBallot,
         long maxDeleteMicros,
-        Records records,
+        ChangeRecords records,
         Optional<Configuration> configuration,
         SplitHistory splits,
         ScrubState scrub,
@@ -65,7 +65,7 @@ public record PartitionState(
     public PartitionState(
             Ballot appliedBallot,
             long maxDeleteMicros,
-            Records records,
+            ChangeRecords records,
             Optional<Configuration> configuration,
             SplitHistory splits) {
         this(
@@ -80,7 +80,12 @@ public record PartitionState(
 
     /** Of a group that has items only. */
     public PartitionState(Ballot appliedBallot, long maxDeleteMicros) {
-        this(appliedBallot, maxDeleteMicros, Records.NONE, Optional.empty(), SplitHistory.NONE);
+        this(
+                appliedBallot,
+                maxDeleteMicros,
+                ChangeRecords.NONE,
+                Optional.empty(),
+                SplitHistory.NONE);
     }
 
     /**
@@ -88,24 +93,24 @@ public record PartitionState(
      *
      * @param ownRows whether it has a catalog of indexes or positions of feeds
      * @param recordedBytes of all change records that there ever were
-     * @param trimmedLsn change records up to this one are gone
-     * @param trimmedBytes of the change records that are gone
+     * @param truncatedLsn change records up to this one are gone
+     * @param truncatedBytes of the change records that are gone
      * @param rowsToLsn change records up to this one are rows, and later ones are in the log alone
      */
-    public record Records(
+    public record ChangeRecords(
             boolean ownRows,
             long recordedBytes,
-            long trimmedLsn,
-            long trimmedBytes,
+            long truncatedLsn,
+            long truncatedBytes,
             long rowsToLsn) {
         /** Of {@link #rowsToLsn}: the log has no {@link Command.RecordsInLog} yet. */
         public static final long ALL_IN_ROWS = Long.MAX_VALUE;
 
-        public static final Records NONE = new Records(false, 0, 0, 0, ALL_IN_ROWS);
+        public static final ChangeRecords NONE = new ChangeRecords(false, 0, 0, 0, ALL_IN_ROWS);
 
         /** Of the change records that are left. */
         public long bytes() {
-            return recordedBytes - trimmedBytes;
+            return recordedBytes - truncatedBytes;
         }
 
         /** Whether the next change record is in the log alone. */
@@ -115,28 +120,30 @@ public record PartitionState(
 
         /** Indexes may need the log above this entry; {@code Long.MAX_VALUE} where none of it. */
         public long neededAboveLsn() {
-            return bytes() == 0 ? Long.MAX_VALUE : Math.max(trimmedLsn, rowsToLsn);
+            return bytes() == 0 ? Long.MAX_VALUE : Math.max(truncatedLsn, rowsToLsn);
         }
 
-        public Records withOwnRows() {
+        public ChangeRecords withOwnRows() {
             return ownRows
                     ? this
-                    : new Records(true, recordedBytes, trimmedLsn, trimmedBytes, rowsToLsn);
+                    : new ChangeRecords(
+                            true, recordedBytes, truncatedLsn, truncatedBytes, rowsToLsn);
         }
 
         /** With one more record. Where it is the only one, nobody needs the log below it. */
-        public Records plus(long lsn, int bytes) {
-            long trimmedTo = areInLog() && bytes() == 0 ? lsn - 1 : trimmedLsn;
-            return new Records(ownRows, recordedBytes + bytes, trimmedTo, trimmedBytes, rowsToLsn);
+        public ChangeRecords plus(long lsn, int bytes) {
+            long truncatedTo = areInLog() && bytes() == 0 ? lsn - 1 : truncatedLsn;
+            return new ChangeRecords(
+                    ownRows, recordedBytes + bytes, truncatedTo, truncatedBytes, rowsToLsn);
         }
 
-        public Records trimmed(long upToLsn, long upToBytes) {
-            return new Records(ownRows, recordedBytes, upToLsn, upToBytes, rowsToLsn);
+        public ChangeRecords truncated(long upToLsn, long upToBytes) {
+            return new ChangeRecords(ownRows, recordedBytes, upToLsn, upToBytes, rowsToLsn);
         }
 
-        public Records inLogAbove(long lsn) {
-            return new Records(
-                    ownRows, recordedBytes, trimmedLsn, trimmedBytes, Math.min(rowsToLsn, lsn));
+        public ChangeRecords inLogAbove(long lsn) {
+            return new ChangeRecords(
+                    ownRows, recordedBytes, truncatedLsn, truncatedBytes, Math.min(rowsToLsn, lsn));
         }
     }
 
@@ -149,8 +156,8 @@ public record PartitionState(
         if (version >= VERSION_WITH_RECORDS) {
             writer.writeBoolean(records.ownRows());
             writer.writeVarint(records.recordedBytes());
-            writer.writeVarint(records.trimmedLsn());
-            writer.writeVarint(records.trimmedBytes());
+            writer.writeVarint(records.truncatedLsn());
+            writer.writeVarint(records.truncatedBytes());
         }
         if (version >= VERSION_WITH_SPLITS) {
             writer.writeBoolean(configuration.isPresent());
@@ -191,7 +198,7 @@ public record PartitionState(
         if (configuration.isPresent()) {
             return VERSION_WITH_CONFIGURATION;
         }
-        return records.equals(Records.NONE) ? VERSION : VERSION_WITH_RECORDS;
+        return records.equals(ChangeRecords.NONE) ? VERSION : VERSION_WITH_RECORDS;
     }
 
     /**
@@ -212,15 +219,15 @@ public record PartitionState(
         }
         Ballot appliedBallot = readBallot(reader);
         long maxDeleteMicros = reader.readFixed64();
-        Records records =
+        ChangeRecords records =
                 version == VERSION
-                        ? Records.NONE
-                        : new Records(
+                        ? ChangeRecords.NONE
+                        : new ChangeRecords(
                                 reader.readBoolean(),
                                 reader.readVarint(),
                                 reader.readVarint(),
                                 reader.readVarint(),
-                                Records.ALL_IN_ROWS);
+                                ChangeRecords.ALL_IN_ROWS);
         Optional<Configuration> configuration =
                 version == VERSION_WITH_CONFIGURATION
                                 || (version >= VERSION_WITH_SPLITS && reader.readBoolean())

@@ -40,10 +40,11 @@ public sealed interface ReplicaRecord {
      * late request does not bring back a member that has forgotten what it voted for.
      *
      * @param descriptor of what is to be removed from the store
-     * @param left of a replica that was removed from its group, and may come back; none where the
-     *     group is no more
+     * @param removal of a replica that was removed from its group, and may come back; none where
+     *     the group is no more
      */
-    record Dropped(ReplicaDescriptor descriptor, Optional<Left> left) implements ReplicaRecord {}
+    record Dropped(ReplicaDescriptor descriptor, Optional<Removal> removal)
+            implements ReplicaRecord {}
 
     /**
      * These groups are no more, and get no replica again. Each shard writes it under a key of its
@@ -69,8 +70,8 @@ public sealed interface ReplicaRecord {
      * @param promised to whom that one gave its word
      * @param lsn of the configuration that removed it
      */
-    record Left(Ballot promised, long lsn) {
+    record Removal(Ballot promised, long lsn) {
         /** Where there was none before. */
-        public static final Left NOTHING = new Left(Ballot.NONE, 0);
+        public static final Removal NOTHING = new Removal(Ballot.NONE, 0);
     }
 }

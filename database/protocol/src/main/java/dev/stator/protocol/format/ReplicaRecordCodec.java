@@ -81,7 +81,7 @@ public final class ReplicaRecordCodec {
             }
             case ReplicaRecord.Dropped(
                             ReplicaDescriptor descriptor,
-                            Optional<ReplicaRecord.Left> left) -> {
+                            Optional<ReplicaRecord.Removal> left) -> {
                 out.writeByte(left.isPresent() ? LEFT : DROPPED);
                 writeDescriptor(out, descriptor);
                 left.ifPresent(known -> {
@@ -157,7 +157,7 @@ public final class ReplicaRecordCodec {
                             new ReplicaRecord.Dropped(
                                     readDescriptor(in),
                                     Optional.of(
-                                            new ReplicaRecord.Left(
+                                            new ReplicaRecord.Removal(
                                                     readBallot(in), in.readVarint())));
                     case ENDED -> new ReplicaRecord.Ended(GroupRanges.read(in));
                     case FORGOTTEN -> new ReplicaRecord.Forgotten();

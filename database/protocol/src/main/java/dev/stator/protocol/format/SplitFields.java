@@ -37,10 +37,10 @@ final class SplitFields {
         writer.writeVarint(split.child().value());
         write(writer, split.range());
         writer.writeBytes(Configuration.first(split.members()).encode());
-        writer.writeBoolean(split.catalog().isPresent());
-        split.catalog()
-                .ifPresent(catalog ->
-                        writer.writeBytes(CommandCodec.encode(new Command.TableDefined(catalog))));
+        writer.writeBoolean(split.metadata().isPresent());
+        split.metadata()
+                .ifPresent(metadata ->
+                        writer.writeBytes(CommandCodec.encode(new Command.TableDefined(metadata))));
         writer.writeVarint(split.positions().size());
         split.positions()
                 .forEach((source, position) -> {
@@ -55,9 +55,9 @@ final class SplitFields {
         GroupId child = new GroupId(reader.readVarint());
         KeyRange range = readRange(reader);
         List<Member> members = readMembers(reader);
-        Optional<TableCatalog> catalog =
+        Optional<TableMetadata> metadata =
                 reader.readBoolean()
-                        ? Optional.of(readInner(reader, Command.TableDefined.class).catalog())
+                        ? Optional.of(readInner(reader, Command.TableDefined.class).metadata())
                         : Optional.empty();
         SortedMap<GroupId, FeedPosition> positions = new TreeMap<>();
         for (int left = reader.readCount(POSITION_BYTES_MIN); left > 0; left--) {
@@ -67,7 +67,7 @@ final class SplitFields {
         for (int left = reader.readCount(1); left > 0; left--) {
             prepared.add(readInner(reader, Command.Prepared.class));
         }
-        return new Command.SplitOff(child, range, members, catalog, positions, prepared);
+        return new Command.SplitOff(child, range, members, metadata, positions, prepared);
     }
 
     private static <C extends Command> C readInner(BinaryReader reader, Class<C> kind) {

@@ -62,27 +62,27 @@ public final class StoreKey {
     /**
      * What stands in place of a table's id before the entries of one of its local indexes.
      *
-     * @param place of the index in the table's schema, from zero
+     * @param ordinal of the index in the table's schema, from zero
      */
-    public static long localIndex(long tableId, int place) {
-        return inPlace(tableId, place + 1);
+    public static long localIndex(long tableId, int ordinal) {
+        return prefixOf(tableId, ordinal + 1);
     }
 
     /** What stands in place of a table's id before the sizes of its item collections. */
     public static long collectionSizes(long tableId) {
-        return inPlace(tableId, COLLECTION_SIZES);
+        return prefixOf(tableId, COLLECTION_SIZES);
     }
 
     /** What stands in place of a table's id before its tombstones. */
     public static long tombstones(long tableId) {
-        return inPlace(tableId, TOMBSTONES);
+        return prefixOf(tableId, TOMBSTONES);
     }
 
-    private static long inPlace(long tableId, int place) {
+    private static long prefixOf(long tableId, int ordinal) {
         if (tableId >>> TABLE_ID_BITS != 0) {
             throw new IllegalArgumentException("too high an id for a table: " + tableId);
         }
-        return (long) place << TABLE_ID_BITS | tableId;
+        return (long) ordinal << TABLE_ID_BITS | tableId;
     }
 
     /**
@@ -161,7 +161,7 @@ public final class StoreKey {
         return new PlacementKey(Bytes.copyOf(storeKey, TABLE_ID_BYTES, storeKey.length));
     }
 
-    private static final int CATALOG = 1;
+    private static final int METADATA = 1;
     private static final int POSITION = 2;
     private static final int PREPARED = 3;
     private static final int CHANGE = 4;
@@ -170,16 +170,16 @@ public final class StoreKey {
 
     /** All rows of a group, the change records included. */
     public static StoreRange rowsOf(GroupId group) {
-        return new StoreRange(row(group, CATALOG), row(group, END));
+        return new StoreRange(row(group, METADATA), row(group, END));
     }
 
     /** The rows that a leader must know before it evaluates anything: all but change records. */
     public static StoreRange leadershipRowsOf(GroupId group) {
-        return new StoreRange(row(group, CATALOG), row(group, CHANGE));
+        return new StoreRange(row(group, METADATA), row(group, CHANGE));
     }
 
-    public static byte[] catalog(GroupId group) {
-        return row(group, CATALOG);
+    public static byte[] metadata(GroupId group) {
+        return row(group, METADATA);
     }
 
     public static byte[] position(GroupId group, GroupId source) {

@@ -42,7 +42,7 @@ public final class StoredItem {
     private static final int MIN_BYTES = 1 + Long.BYTES + 1 + 1 + CHECKSUM_BYTES;
 
     /** For the framing and for what the encoding adds to a typical item. */
-    private static final int HEADROOM_BYTES = 64;
+    private static final int OVERHEAD_BYTES = 64;
 
     private final long timestampMicros;
     private final int sizeBytes;
@@ -212,7 +212,7 @@ public final class StoredItem {
     public StoreValue value() {
         StoreValue encoded = value;
         if (encoded == null) {
-            BinaryWriter writer = new BinaryWriter(sizeBytes + HEADROOM_BYTES);
+            BinaryWriter writer = new BinaryWriter(sizeBytes + OVERHEAD_BYTES);
             writeTo(writer);
             encoded = StoreValue.of(writer.toByteArray());
             value = encoded;

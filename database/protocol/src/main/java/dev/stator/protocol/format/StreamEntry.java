@@ -32,14 +32,14 @@ public final class StreamEntry {
         return tracked == null
                 ? Optional.empty()
                 : tracked.stamp()
-                        .filter(Command.Stamp::isLocal)
+                        .filter(Command.VersionStamp::isLocal)
                         .map(stamp -> write(entry.lsn(), stamp, changeIn(tracked.change())));
     }
 
     /**
      * Whether a stream tells its readers or other regions of the entry; its items are not decoded.
      */
-    public static boolean isTold(LogEntry entry) {
+    public static boolean isStreamed(LogEntry entry) {
         Command.TrackedChange tracked = trackedIn(entry);
         return tracked != null && tracked.isKept();
     }
@@ -51,7 +51,7 @@ public final class StreamEntry {
         Command.TrackedChange tracked = trackedIn(entry);
         return tracked != null
                 && (ofWrites
-                        ? tracked.stamp().filter(Command.Stamp::isLocal).isPresent()
+                        ? tracked.stamp().filter(Command.VersionStamp::isLocal).isPresent()
                         : tracked.record().isPresent());
     }
 
@@ -73,7 +73,7 @@ public final class StreamEntry {
         };
     }
 
-    private static ItemChange write(long lsn, Command.Stamp stamp, Command.Change change) {
+    private static ItemChange write(long lsn, Command.VersionStamp stamp, Command.Change change) {
         Optional<Item> item =
                 change instanceof Command.Change.Put put
                         ? Optional.of(put.item().itemAsStored())

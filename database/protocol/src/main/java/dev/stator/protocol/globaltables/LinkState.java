@@ -26,7 +26,7 @@ public record LinkState(
         Bytes cursors,
         long round,
         long epoch,
-        ReplicaProgress.ToPeer progress,
+        ReplicaProgress.ToRemote progress,
         Optional<Pass> pass,
         Optional<ReplicaProgress.Round> completed,
         Optional<Instant> verified,

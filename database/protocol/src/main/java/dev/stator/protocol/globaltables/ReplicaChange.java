@@ -40,7 +40,7 @@ public sealed interface ReplicaChange {
 
     /** Notes a peer's status, or makes this replica ACTIVE. */
     @Tag(value = 4, since = FeatureLevel.GLOBAL_TABLES)
-    record Mark(String replicaId, GlobalTable.Status status) implements ReplicaChange {}
+    record SetStatus(String replicaId, GlobalTable.Status status) implements ReplicaChange {}
 
     /**
      * Removes a replica for good. A table that is alone afterwards, or that is itself removed,
@@ -51,19 +51,19 @@ public sealed interface ReplicaChange {
 
     /** Takes over the additions and removals of replicas that a peer knows. */
     @Tag(value = 6, since = FeatureLevel.GLOBAL_TABLES)
-    record Learn(TableDescriptor peer) implements ReplicaChange {}
+    record Learn(TableDescriptor remote) implements ReplicaChange {}
 
     /** Learns from a peer, and makes the next step towards its shared settings. */
     @Tag(value = 7, since = FeatureLevel.GLOBAL_TABLES)
-    record Follow(TableDescriptor peer) implements ReplicaChange {}
+    record Follow(TableDescriptor remote) implements ReplicaChange {}
 
     /** Raises the round; a lower one changes nothing. */
     @Tag(value = 8, since = FeatureLevel.GLOBAL_TABLES)
-    record Round(long round) implements ReplicaChange {}
+    record RaiseRound(long round) implements ReplicaChange {}
 
     /** Stores an intent, with this number at least. A replica that leaves stores none. */
     @Tag(value = 9, since = FeatureLevel.FAILBACK)
-    record Intend(long number, String digest) implements ReplicaChange {}
+    record StoreIntent(long number, String digest) implements ReplicaChange {}
 
     /** Begins the deletion of this replica for a peer's intent, unless its own is higher. */
     @Tag(value = 10, since = FeatureLevel.FAILBACK)
@@ -71,7 +71,7 @@ public sealed interface ReplicaChange {
 
     /** Notes what a replica was seen to be. */
     @Tag(value = 11, since = FeatureLevel.FAILBACK)
-    record Note(String replicaId, long reachedGeneration, GlobalTable.Fault fault)
+    record RecordObservation(String replicaId, long reachedGeneration, GlobalTable.Fault fault)
             implements ReplicaChange {}
 
     /** Changes the capacity without the other replicas. */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /**
  * How far one replica of a global table has brought its writes to the others.
  *
- * @param peers one for each replica to which it has begun to send
+ * @param remotes one for each replica to which it has begun to send
  * @param terms the last terms of its replicator, the present one last
  * @param epoch rises when a replica was removed or has lost writes. All regions adopt the highest,
  *     and catch each other up
@@ -20,7 +20,11 @@ import java.util.TreeMap;
  */
 @Withers
 public record ReplicaProgress(
-        List<ToPeer> peers, List<Term> terms, long epoch, Optional<Round> completed, long request)
+        List<ToRemote> remotes,
+        List<Term> terms,
+        long epoch,
+        Optional<Round> completed,
+        long request)
         implements ReplicaProgressWithers {
     public static final ReplicaProgress NONE =
             new ReplicaProgress(List.of(), List.of(), 0, Optional.empty(), 0);
@@ -36,7 +40,7 @@ public record ReplicaProgress(
      * @param findings how many differences the verifications have found
      */
     @Withers
-    public record ToPeer(
+    public record ToRemote(
             String replicaId,
             boolean isSeeded,
             @Signed long arrivedUpToMillis,
@@ -45,9 +49,9 @@ public record ReplicaProgress(
             @Fixed long seenTerm,
             SequencedMap<String, Long> verified,
             long findings)
-            implements ReplicaProgressToPeerWithers {
-        public static ToPeer of(String replicaId) {
-            return new ToPeer(replicaId, false, 0, 0, 0, 0, new TreeMap<>(), 0);
+            implements ReplicaProgressToRemoteWithers {
+        public static ToRemote of(String replicaId) {
+            return new ToRemote(replicaId, false, 0, 0, 0, 0, new TreeMap<>(), 0);
         }
 
         public long verifiedFor(String requesterId) {
@@ -67,8 +71,8 @@ public record ReplicaProgress(
      */
     public record Round(long number, long epoch, List<String> replicaIds) {}
 
-    public Optional<ToPeer> toPeer(String replicaId) {
-        return peers.stream().filter(peer -> peer.replicaId().equals(replicaId)).findFirst();
+    public Optional<ToRemote> toRemote(String replicaId) {
+        return remotes.stream().filter(remote -> remote.replicaId().equals(replicaId)).findFirst();
     }
 
     public long saves() {

@@ -7,12 +7,12 @@ import java.util.SequencedMap;
 /**
  * What the replicator stores of one global table.
  *
- * @param heard the last progress of each peer, by its replica's id
+ * @param remoteProgress the last progress of each peer, by its replica's id
  * @param formerIds the replicas that had been removed when the epoch last rose for that
  */
 public record ReplicaState(
         ReplicaProgress progress,
-        SequencedMap<String, ReplicaProgress> heard,
+        SequencedMap<String, ReplicaProgress> remoteProgress,
         List<String> formerIds,
         ReplicatedTable status,
-        Receipts receipts) {}
+        InboundLinks inboundLinks) {}

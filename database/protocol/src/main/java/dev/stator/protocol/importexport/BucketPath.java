@@ -26,7 +26,7 @@ public record BucketPath(String bucket, Optional<String> owner, Optional<String>
         return prefix.orElse("").replaceAll("(?<![^/])/", "");
     }
 
-    public boolean hasSpareSlashes() {
+    public boolean hasExtraSlashes() {
         return !keyPrefix().equals(prefix.orElse(""));
     }
 

@@ -31,7 +31,7 @@ public record ExportFilter(
     /** The filter for one table. */
     public record Bound(
             KeyRange range, Optional<Condition> filter, Optional<Projection> projection) {
-        public boolean takes(Item item) {
+        public boolean matches(Item item) {
             return filter.isEmpty() || filter.get().matches(item);
         }
 

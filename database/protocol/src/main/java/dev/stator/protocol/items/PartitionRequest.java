@@ -148,7 +148,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
      */
     record Prepare(
             PlacementKey key,
-            TransactionMark mark,
+            TransactionIntent intent,
             Optional<Change> change,
             Optional<Condition> condition,
             boolean images,
@@ -338,7 +338,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
 
         /**
          * Another region has written the item or tombstone. It is stored if its version is above
-         * the key's, and otherwise the condition has failed. See {@code PeerCall.ApplyWrites}.
+         * the key's, and otherwise the condition has failed. See {@code RemoteCall.ApplyWrites}.
          */
         record Replicated(
                 VersionedItem write, String fromReplicaId, long round, boolean replacesEqual)

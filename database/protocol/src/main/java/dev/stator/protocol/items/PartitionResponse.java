@@ -144,7 +144,7 @@ public sealed interface PartitionResponse {
      *
      * @param stalled whether that was so long ago that somebody should look after it
      */
-    record Conflict(TransactionMark with, boolean stalled) implements ToWrite, ToReadVersion {}
+    record Conflict(TransactionIntent with, boolean stalled) implements ToWrite, ToReadVersion {}
 
     /**
      * The timestamp of the transaction is not above that of the item, or too far from the leader's
@@ -152,7 +152,7 @@ public sealed interface PartitionResponse {
      *
      * @param notAboveMicros a timestamp that it would have to exceed; zero where that is not it
      */
-    record Untimely(long notAboveMicros) implements ToPrepare {}
+    record TimestampRejected(long notAboveMicros) implements ToPrepare {}
 
     /**
      * An item, read for a transaction. Two reads of one item with equal versions say that it was

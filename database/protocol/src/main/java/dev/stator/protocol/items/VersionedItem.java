@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param round that of the table where and when the delete was made; zero for an item
  */
 public record VersionedItem(PlacementKey key, Version version, Optional<Item> item, long round) {
-    /** Returns its encoded bytes, which count for {@code PeerCall.ApplyWrites.BYTES_MAX}. */
+    /** Returns its encoded bytes, which count for {@code RemoteCall.ApplyWrites.BYTES_MAX}. */
     public int sizeBytes() {
         return key.bytes().size() + item.map(ItemCodec::encodedBytes).orElse(0);
     }

@@ -2,7 +2,7 @@ package dev.stator.protocol.jobs;
 
 import dev.stator.generator.Signed;
 import dev.stator.generator.Tag;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.util.Optional;
 
 /**
@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record Job(
         long id,
-        Subject subject,
+        Definition definition,
         @Signed long startedMillis,
         @Signed long endedMillis,
         State state,
@@ -32,7 +32,7 @@ public record Job(
     }
 
     /** The kinds of jobs. */
-    public sealed interface Subject {
+    public sealed interface Definition {
         String accountId();
     }
 
@@ -40,13 +40,13 @@ public record Job(
     @Tag(1)
     public record Restoring(
             String accountId, String sourceName, String targetName, @Signed long atMillis)
-            implements Subject {}
+            implements Definition {}
 
     /** Exports a table to a bucket, or imports one from there. */
     @Tag({2, 3})
-    public record Transferring(
-            TransferSpec.Kind kind, String accountId, String tableName, String bucket)
-            implements Subject {}
+    public record ImportingExporting(
+            ImportExportSpec.Kind kind, String accountId, String tableName, String bucket)
+            implements Definition {}
 
     /** The state of a job. */
     public enum State {
@@ -63,8 +63,8 @@ public record Job(
         CANCELLED
     }
 
-    public static Job started(long id, Subject subject, long startedMillis) {
-        return new Job(id, subject, startedMillis, 0, State.RUNNING, JobProgress.NONE, "");
+    public static Job started(long id, Definition definition, long startedMillis) {
+        return new Job(id, definition, startedMillis, 0, State.RUNNING, JobProgress.NONE, "");
     }
 
     public boolean hasEnded() {
@@ -72,11 +72,11 @@ public record Job(
     }
 
     public Job at(JobProgress reached) {
-        return new Job(id, subject, startedMillis, endedMillis, state, reached, detail);
+        return new Job(id, definition, startedMillis, endedMillis, state, reached, detail);
     }
 
     public Job in(State present, String why) {
-        return new Job(id, subject, startedMillis, endedMillis, present, progress, why);
+        return new Job(id, definition, startedMillis, endedMillis, present, progress, why);
     }
 
     /** Returns the job after its end. It keeps its counts and drops the key of its checkpoint. */
@@ -87,6 +87,6 @@ public record Job(
                         progress.items(),
                         progress.sizeBytes(),
                         progress.files().withoutPosition());
-        return new Job(id, subject, startedMillis, nowMillis, outcome, counts, why);
+        return new Job(id, definition, startedMillis, nowMillis, outcome, counts, why);
     }
 }

@@ -1,7 +1,7 @@
 package dev.stator.protocol.jobs;
 
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 import java.util.List;
 
 /**
@@ -17,11 +17,11 @@ public record JobOrder(long id, String accountId, Task task, JobProgress from, b
     public sealed interface Task {}
 
     /** Loads the items of the source into the target. */
-    public record Load(TableMoment source, TableId target) implements Task {}
+    public record Load(RestorePoint source, TableId target) implements Task {}
 
     /** Writes the files of an export, from the epochs that have its moments. */
-    public record Export(Transfer transfer, List<TableMoment> sources) implements Task {
-        public TableMoment sourceAt(long micros) {
+    public record Export(ImportExport importExport, List<RestorePoint> sources) implements Task {
+        public RestorePoint sourceAt(long micros) {
             return sources.stream()
                     .filter(source -> source.atMicros() == micros)
                     .findFirst()
@@ -34,5 +34,5 @@ public record JobOrder(long id, String accountId, Task task, JobProgress from, b
      *
      * @param storesChecksums whether its checkpoints may have the checksum of what was read
      */
-    public record Import(Transfer transfer, boolean storesChecksums) implements Task {}
+    public record Import(ImportExport importExport, boolean storesChecksums) implements Task {}
 }

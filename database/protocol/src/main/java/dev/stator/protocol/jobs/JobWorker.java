@@ -23,7 +23,7 @@ public interface JobWorker {
                 }
 
                 @Override
-                public Supplier<Optional<Found>> find(TableMoment moment, PlacementKey key) {
+                public Supplier<Optional<Found>> find(RestorePoint restorePoint, PlacementKey key) {
                     return () ->
                             Optional.of(new Found(Optional.empty(), "this node reads no archive"));
                 }
@@ -61,5 +61,5 @@ public interface JobWorker {
     record Found(Optional<Item> item, String error) {}
 
     /** Begins to read one item from the archive. The supplier is empty until that has ended. */
-    Supplier<Optional<Found>> find(TableMoment moment, PlacementKey key);
+    Supplier<Optional<Found>> find(RestorePoint restorePoint, PlacementKey key);
 }

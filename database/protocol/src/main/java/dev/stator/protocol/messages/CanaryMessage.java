@@ -15,7 +15,7 @@ public sealed interface CanaryMessage extends Message {
      *
      * @param secret of the key by which canaries sign there; each run of the process has its own
      */
-    record Entrance(String url, String secret) {
+    record CanaryEndpoint(String url, String secret) {
         @Override
         public String toString() {
             return url;
@@ -25,20 +25,21 @@ public sealed interface CanaryMessage extends Message {
     /**
      * Names one presence.
      *
-     * @param run a random number of the sender's process
+     * @param incarnation a random number of the sender's process
      * @param sentNanos by the sender's clock
      */
-    record Stamp(@Fixed long run, @Fixed long sentNanos) {}
+    record StatusId(@Fixed long incarnation, @Fixed long sentNanos) {}
 
     /**
      * Every node sends this periodically to the nodes that may run a canary.
      *
-     * @param entrance empty if the receiver cannot talk through the node, or the node is stopping
+     * @param endpoint empty if the receiver cannot talk through the node, or the node is stopping
      */
     @Tag(value = 1, since = FeatureLevel.CANARIES)
-    record Presence(Stamp stamp, Optional<Entrance> entrance) implements CanaryMessage {}
+    record CanaryStatus(StatusId statusId, Optional<CanaryEndpoint> endpoint)
+            implements CanaryMessage {}
 
     /** Answers a presence while the node fails the sender's canary, and the other zones pass. */
     @Tag(value = 2, since = FeatureLevel.CANARIES)
-    record Objection(Stamp stamp, String problem) implements CanaryMessage {}
+    record WithdrawalVote(StatusId statusId, String problem) implements CanaryMessage {}
 }

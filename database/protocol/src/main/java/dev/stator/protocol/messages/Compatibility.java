@@ -11,7 +11,7 @@ import dev.stator.model.error.Messages;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.protocol.tables.TableChange;
@@ -52,15 +52,16 @@ public final class Compatibility {
 
     /** Returns a router's message as it may be sent while the given level is in force. */
     public static Envelope ofRouter(Envelope envelope, int inForce) {
-        if (inForce < FeatureLevel.TRANSFERS_AS_SENT
-                && envelope.message() instanceof AdminCall(var id, AdminRequest.StartTransfer it)) {
+        if (inForce < FeatureLevel.IMPORTS_AS_SENT
+                && envelope.message()
+                        instanceof AdminCall(var id, AdminRequest.StartImportExport it)) {
             var older =
-                    new AdminRequest.StartTransfer(
+                    new AdminRequest.StartImportExport(
                             it.table(), it.region(), it.clientToken(), it.spec().withoutTableKey());
             return new Envelope(envelope.from(), envelope.to(), new AdminCall(id, older));
         }
         return inForce < FeatureLevel.DEADLINES && envelope.message() instanceof PartitionCall call
-                ? new Envelope(envelope.from(), envelope.to(), call.with(Waiter.NONE))
+                ? new Envelope(envelope.from(), envelope.to(), call.with(Tenant.NONE))
                 : envelope;
     }
 
@@ -87,7 +88,7 @@ public final class Compatibility {
                                     Messages.RESOURCE_NOT_FOUND + ": Stream not found"));
             case AdminRequest.AboutStreamResource _ ->
                     new AdminResponse.Failed(FeatureLevel.NO_STREAM_RESOURCES_YET);
-            case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
+            case AdminRequest.ToEachNode _, AdminRequest.RecordEvent _ -> NO_HEALTH_YET;
             case AdminRequest.Forwarded forwarded -> answerOfOlder(forwarded.call());
             case AdminRequest.ListBackups _,
                     AdminRequest.DescribeBackup _,
@@ -99,11 +100,11 @@ public final class Compatibility {
                     new AdminResponse.Failed(FeatureLevel.NO_RESTORES_YET);
             case AdminRequest.AboutThrottling _ ->
                     new AdminResponse.Failed(FeatureLevel.NO_THROTTLING_YET);
-            case AdminRequest.StartTransfer start
+            case AdminRequest.StartImportExport start
                     when !start.table().schema().vectorIndexes().isEmpty() ->
                     new AdminResponse.Failed(FeatureLevel.notYet(FeatureLevel.VECTOR_INDEXES));
-            case AdminRequest.AboutTransfers _ ->
-                    new AdminResponse.Failed(FeatureLevel.NO_TRANSFERS_YET);
+            case AdminRequest.AboutImportExports _ ->
+                    new AdminResponse.Failed(FeatureLevel.NO_IMPORT_EXPORT_YET);
             case AdminRequest.ListPartitions _ ->
                     new AdminResponse.Failed(FeatureLevel.NO_SPLITS_YET);
             case AdminRequest.AboutNodes _ ->

@@ -31,8 +31,8 @@ public sealed interface IndexMessage extends Message {
     /** The group whose replica takes it, where it is for a storage node. */
     default GroupId recipient() {
         return switch (this) {
-            case ChangesTaken taken -> taken.source();
-            case ChangesNotTaken notTaken -> notTaken.source();
+            case ChangesApplied applied -> applied.source();
+            case ChangesRefused refused -> refused.source();
             case EntriesListed listed -> listed.source();
             default -> group();
         };
@@ -91,7 +91,8 @@ public sealed interface IndexMessage extends Message {
      * @param command to be put in the log as it is; empty to ask where the index is
      */
     @Tag(value = 3, since = FeatureLevel.FIRST)
-    record TakeChanges(long callId, GroupId group, GroupId source, FeedPosition from, Bytes command)
+    record ApplyChanges(
+            long callId, GroupId group, GroupId source, FeedPosition from, Bytes command)
             implements IndexMessage {}
 
     /**
@@ -99,12 +100,12 @@ public sealed interface IndexMessage extends Message {
      * have it, or where it must go on from.
      */
     @Tag(value = 4, since = FeatureLevel.FIRST)
-    record ChangesTaken(long callId, GroupId group, GroupId source, FeedPosition position)
+    record ChangesApplied(long callId, GroupId group, GroupId source, FeedPosition position)
             implements IndexMessage {}
 
     /** The partition of the index cannot take or list anything here and now. */
     @Tag(value = 5, since = FeatureLevel.FIRST)
-    record ChangesNotTaken(long callId, GroupId group, GroupId source, Optional<NodeId> leader)
+    record ChangesRefused(long callId, GroupId group, GroupId source, Optional<NodeId> leader)
             implements IndexMessage {}
 
     /**
@@ -123,15 +124,15 @@ public sealed interface IndexMessage extends Message {
      * first one, and will not get it.
      */
     @Tag(value = 9, since = FeatureLevel.RECORDS_IN_LOG)
-    record LogTold(long callId, GroupId group, List<LogEntry> entries) implements IndexMessage {
-        public LogTold {
+    record LogEntries(long callId, GroupId group, List<LogEntry> entries) implements IndexMessage {
+        public LogEntries {
             entries = List.copyOf(entries);
         }
     }
 
     /**
      * During a repair the leader of a partition of a table asks a partition of an index which
-     * entries it has. Answered with {@link EntriesListed} or {@link ChangesNotTaken}.
+     * entries it has. Answered with {@link EntriesListed} or {@link ChangesRefused}.
      *
      * @param keyNames the attributes that are wanted of each entry
      */
@@ -146,7 +147,7 @@ public sealed interface IndexMessage extends Message {
 
     /**
      * The scrub of a partition of a table asks a partition of an index for whole entries. Answered
-     * with {@link ChangesNotTaken}, or with {@link EntriesListed} of those that exist; {@code more}
+     * with {@link ChangesRefused}, or with {@link EntriesListed} of those that exist; {@code more}
      * then says that they were too large for one answer.
      */
     @Tag(value = 12, since = FeatureLevel.SCRUB)

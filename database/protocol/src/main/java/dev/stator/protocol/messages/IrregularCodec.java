@@ -14,16 +14,16 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.VectorSchema;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.admin.NodeReport;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.encoding.Fields;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.Job;
-import dev.stator.protocol.messages.IndexMessage.LogTold;
+import dev.stator.protocol.messages.IndexMessage.LogEntries;
 import dev.stator.protocol.nodes.NodeFields;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.protocol.streams.StreamDescriptor;
 import dev.stator.protocol.streams.StreamFields;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import dev.stator.protocol.tables.TableContents;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Invariants;
@@ -38,16 +38,16 @@ final class IrregularCodec {
 
     private IrregularCodec() {}
 
-    static void write(BinaryWriter writer, LogTold told) {
-        writer.writeVarint(told.callId());
-        Fields.writeGroup(writer, told.group());
-        long firstLsn = told.entries().isEmpty() ? 1 : told.entries().getFirst().lsn();
+    static void write(BinaryWriter writer, LogEntries answer) {
+        writer.writeVarint(answer.callId());
+        Fields.writeGroup(writer, answer.group());
+        long firstLsn = answer.entries().isEmpty() ? 1 : answer.entries().getFirst().lsn();
         writer.writeVarint(firstLsn);
-        ReplicationCodec.writeEntries(writer, told.entries(), Ballot.NONE, firstLsn);
+        ReplicationCodec.writeEntries(writer, answer.entries(), Ballot.NONE, firstLsn);
     }
 
-    static LogTold readLogTold(BinaryReader reader) {
-        return new LogTold(
+    static LogEntries readLogEntries(BinaryReader reader) {
+        return new LogEntries(
                 reader.readVarint(),
                 Fields.readGroup(reader),
                 ReplicationCodec.readEntries(reader, Ballot.NONE, reader.readVarint()));
@@ -75,7 +75,7 @@ final class IrregularCodec {
     // ---- Streams, in a shorter form while they have the shards that they began with
 
     static boolean hasSecondTag(AdminResponse.Stream answer) {
-        return !answer.stream().isAsItBegan();
+        return !answer.stream().hasOnlyFirstShard();
     }
 
     static void write(BinaryWriter writer, AdminResponse.Stream answer) {
@@ -91,10 +91,11 @@ final class IrregularCodec {
         Fields.writeList(
                 writer,
                 stream.bounds(),
-                (out, line) ->
+                (out, sequence) ->
                         StreamFields.write(
                                 out,
-                                new StreamBounds(label, line.last().sinceLsn(), line.untilLsn())));
+                                new StreamBounds(
+                                        label, sequence.last().sinceLsn(), sequence.untilLsn())));
     }
 
     static AdminResponse.Stream readStream(BinaryReader reader, boolean hasLaterShards) {
@@ -104,13 +105,15 @@ final class IrregularCodec {
         TableDescriptor table = Fields.readTable(reader);
         TableSettings.Stream stream = DerivedCodec.readTableSettingsStream(reader);
         long createdAtMillis = reader.readVarint();
-        List<StreamShardLine> lines =
+        List<StreamShardSequence> sequences =
                 Fields.readList(
                         reader,
                         BOUNDS_BYTES_MIN,
-                        in -> StreamShardLine.first(StreamFields.readBounds(in), createdAtMillis));
+                        in ->
+                                StreamShardSequence.first(
+                                        StreamFields.readBounds(in), createdAtMillis));
         return new AdminResponse.Stream(
-                new StreamDescriptor(table, stream, createdAtMillis, lines));
+                new StreamDescriptor(table, stream, createdAtMillis, sequences));
     }
 
     // ---- Nodes, with their usage if any has told it
@@ -126,7 +129,7 @@ final class IrregularCodec {
                 answer.nodes(),
                 (out, report) -> {
                     NodeFields.write(out, report.node());
-                    out.writeBoolean(report.away());
+                    out.writeBoolean(report.isDown());
                     out.writeVarint(report.replicas());
                     out.writeVarint(report.leads());
                     if (hasUsage) {
@@ -177,19 +180,19 @@ final class IrregularCodec {
 
     // ---- The jobs of exports and imports, whose kind is their tag
 
-    static boolean hasSecondTag(Job.Transferring job) {
-        return job.kind() == TransferSpec.Kind.IMPORT;
+    static boolean hasSecondTag(Job.ImportingExporting job) {
+        return job.kind() == ImportExportSpec.Kind.IMPORT;
     }
 
-    static void write(BinaryWriter writer, Job.Transferring job) {
+    static void write(BinaryWriter writer, Job.ImportingExporting job) {
         writer.writeString(job.accountId());
         writer.writeString(job.tableName());
         writer.writeString(job.bucket());
     }
 
-    static Job.Transferring readTransferring(BinaryReader reader, boolean isImport) {
-        return new Job.Transferring(
-                isImport ? TransferSpec.Kind.IMPORT : TransferSpec.Kind.EXPORT,
+    static Job.ImportingExporting readImportingExporting(BinaryReader reader, boolean isImport) {
+        return new Job.ImportingExporting(
+                isImport ? ImportExportSpec.Kind.IMPORT : ImportExportSpec.Kind.EXPORT,
                 reader.readString(),
                 reader.readString(),
                 reader.readString());
@@ -197,25 +200,25 @@ final class IrregularCodec {
 
     // ---- Imports, after the key of their table if they have one
 
-    static boolean hasSecondTag(TransferSpec.Import spec) {
+    static boolean hasSecondTag(ImportExportSpec.Import spec) {
         return spec.tableKeyId().isPresent();
     }
 
-    static void write(BinaryWriter writer, TransferSpec.Import spec) {
+    static void write(BinaryWriter writer, ImportExportSpec.Import spec) {
         spec.tableKeyId().ifPresent(writer::writeString);
         DerivedCodec.writeBucketPath(writer, spec.path());
-        DerivedCodec.writeTransferSpecFormat(writer, spec.format());
-        DerivedCodec.writeTransferSpecCompression(writer, spec.compression());
+        DerivedCodec.writeImportExportSpecFormat(writer, spec.format());
+        DerivedCodec.writeImportExportSpecCompression(writer, spec.compression());
         Fields.writeOptional(writer, spec.delimiter(), BinaryWriter::writeString);
         Fields.writeList(writer, spec.headers(), BinaryWriter::writeString);
     }
 
-    static TransferSpec.Import readImport(BinaryReader reader, boolean hasKey) {
+    static ImportExportSpec.Import readImport(BinaryReader reader, boolean hasKey) {
         Optional<String> keyId = hasKey ? Optional.of(reader.readString()) : Optional.empty();
-        return new TransferSpec.Import(
+        return new ImportExportSpec.Import(
                 DerivedCodec.readBucketPath(reader),
-                DerivedCodec.readTransferSpecFormat(reader),
-                DerivedCodec.readTransferSpecCompression(reader),
+                DerivedCodec.readImportExportSpecFormat(reader),
+                DerivedCodec.readImportExportSpecCompression(reader),
                 Fields.readOptional(reader, BinaryReader::readString),
                 Fields.readList(reader, 1, BinaryReader::readString),
                 keyId);
@@ -251,10 +254,10 @@ final class IrregularCodec {
         return Optional.empty();
     }
 
-    static void write(BinaryWriter writer, ArchivedMoments moments) {}
+    static void write(BinaryWriter writer, RestorableSpans spans) {}
 
     @BytesMin(0)
-    static ArchivedMoments readMoments(BinaryReader reader) {
-        return ArchivedMoments.NONE;
+    static RestorableSpans readRestorableSpans(BinaryReader reader) {
+        return RestorableSpans.NONE;
     }
 }

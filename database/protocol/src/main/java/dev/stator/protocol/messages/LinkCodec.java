@@ -7,8 +7,8 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.key.XxHash64;
 import dev.stator.protocol.encoding.Fields;
 import dev.stator.protocol.encoding.FrameChecksum;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 
@@ -55,34 +55,35 @@ public final class LinkCodec {
         }
     }
 
-    public static byte[] encode(PeerCall<?> call) {
+    public static byte[] encode(RemoteCall<?> call) {
         boolean isNew =
                 switch (call) {
-                    case PeerCall.Introduce _,
-                            PeerCall.ReadRemoved _,
-                            PeerCall.DeleteReplicaOnce _,
-                            PeerCall.ReportMissing _ ->
+                    case RemoteCall.Introduce _,
+                            RemoteCall.ReadRemoved _,
+                            RemoteCall.DeleteReplicaOnce _,
+                            RemoteCall.ReportMissing _ ->
                             true;
-                    case PeerCall.ApplyWrites writes -> writes.term().isPresent();
+                    case RemoteCall.ApplyWrites writes -> writes.term().isPresent();
                     default -> false;
                 };
-        return frame(isNew ? 2 : 1, writer -> DerivedCodec.writePeerCall(writer, call));
+        return frame(isNew ? 2 : 1, writer -> DerivedCodec.writeRemoteCall(writer, call));
     }
 
     /** Returns what names the call in an intent. */
-    public static String digestOf(PeerCall<?> call) {
+    public static String digestOf(RemoteCall<?> call) {
         byte[] bytes = encode(call);
         return HexFormat.of().toHexDigits(XxHash64.hash(bytes, 0, bytes.length));
     }
 
-    public static byte[] encode(PeerAnswer answer) {
+    public static byte[] encode(RemoteAnswer answer) {
         boolean isNew =
-                answer instanceof PeerAnswer.Admission || answer instanceof PeerAnswer.RemovedPage;
+                answer instanceof RemoteAnswer.Admission
+                        || answer instanceof RemoteAnswer.RemovedPage;
         return frame(
                 isNew ? 2 : 1,
                 writer -> {
                     writer.writeBoolean(false);
-                    DerivedCodec.writePeerAnswer(writer, answer);
+                    DerivedCodec.writeRemoteAnswer(writer, answer);
                 });
     }
 
@@ -95,14 +96,14 @@ public final class LinkCodec {
                 });
     }
 
-    public static PeerCall<?> decodeCall(byte[] bytes) throws UnreadableCall {
+    public static RemoteCall<?> decodeCall(byte[] bytes) throws UnreadableCall {
         try {
             BinaryReader reader = checked(bytes);
             if (!isKnown(reader.readByte())) {
                 byte[] range = {OLDEST_VERSION, VERSION};
                 throw new UnreadableCall(frame(REFUSAL, writer -> writer.writeRaw(range)));
             }
-            PeerCall<?> call = DerivedCodec.readPeerCall(reader);
+            RemoteCall<?> call = DerivedCodec.readRemoteCall(reader);
             reader.expectEnd();
             return call;
         } catch (MalformedEncodingException e) {
@@ -115,8 +116,8 @@ public final class LinkCodec {
      * Reads the answer to a call, and calls one of the two. An answer that cannot be read, or that
      * does not fit the call, gives ServiceUnavailable.
      */
-    public static <R extends PeerAnswer> void deliver(
-            PeerCall<R> call, byte[] bytes, Consumer<R> answered, Consumer<ApiError> failed) {
+    public static <R extends RemoteAnswer> void deliver(
+            RemoteCall<R> call, byte[] bytes, Consumer<R> answered, Consumer<ApiError> failed) {
         Runnable outcome;
         try {
             outcome = outcome(call, checked(bytes), answered, failed);
@@ -127,8 +128,8 @@ public final class LinkCodec {
         outcome.run();
     }
 
-    private static <R extends PeerAnswer> Runnable outcome(
-            PeerCall<R> call,
+    private static <R extends RemoteAnswer> Runnable outcome(
+            RemoteCall<R> call,
             BinaryReader reader,
             Consumer<R> answered,
             Consumer<ApiError> failed) {
@@ -142,7 +143,7 @@ public final class LinkCodec {
             reader.expectEnd();
             return () -> failed.accept(error);
         }
-        PeerAnswer answer = DerivedCodec.readPeerAnswer(reader);
+        RemoteAnswer answer = DerivedCodec.readRemoteAnswer(reader);
         reader.expectEnd();
         if (!call.answerType().isInstance(answer)) {
             throw new MalformedEncodingException("it belongs to another kind of call");

@@ -24,7 +24,7 @@ public sealed interface MembershipMessage extends Message, Message.ToGroup {
 
     /** Auto-admin tells a leader of a node that has a replica, and seems to be no member. */
     @Tag(value = 3, since = FeatureLevel.MEMBERS_CHANGE)
-    record TellRemoved(GroupId group, NodeId node) implements MembershipMessage {}
+    record NotifyRemoved(GroupId group, NodeId node) implements MembershipMessage {}
 
     /**
      * A leader asks a node for a replica that takes part once it has a snapshot. Repeating it

@@ -7,15 +7,15 @@ import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.encoding.Fields;
 import dev.stator.protocol.globaltables.AdmittedTerms;
+import dev.stator.protocol.globaltables.InboundLinks;
 import dev.stator.protocol.globaltables.LinkState;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
-import dev.stator.protocol.globaltables.Receipts;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaState;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.nodes.NodeFields;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.partitions.GroupRanges;
@@ -54,24 +54,24 @@ import java.util.List;
             ThrottlingFields.class,
             FeedPosition.class,
             GroupRanges.class,
-            Receipts.class,
+            InboundLinks.class,
             ScrubState.class,
             SnapshotCursor.class
         },
         parts = {
             StreamDescriptor.class,
             TableContents.class,
-            TransferSpec.Compression.class,
+            ImportExportSpec.Compression.class,
             AdmittedTerms.class,
             LinkState.class,
             ReplicaState.class,
-            PeerCall.class,
-            PeerAnswer.class
+            RemoteCall.class,
+            RemoteAnswer.class
         },
         recipients = To.class)
 public sealed interface Message
         permits Message.Replication,
-                Message.Bundle,
+                Message.MessageBatch,
                 Message.BetweenNodes,
                 Message.PartitionCall,
                 Message.PartitionAnswer,
@@ -90,7 +90,7 @@ public sealed interface Message
                 SplitMessage,
                 ThrottlingMessage,
                 CanaryMessage,
-                HealingMessage,
+                StreamRepairMessage,
                 RelayMessage,
                 Message.CredentialsDigest,
                 Message.AuditSettings,
@@ -110,10 +110,10 @@ public sealed interface Message
      * What groups of one shard say to the same shard of another node, in their order. It exists
      * between the transports of two processes only: a shard is given the single messages.
      */
-    @Tag(value = 16, since = FeatureLevel.BUNDLES)
+    @Tag(value = 16, since = FeatureLevel.MESSAGE_BATCHES)
     @To(Address.Role.STORAGE)
-    record Bundle(List<Replication> messages) implements Message {
-        public Bundle {
+    record MessageBatch(List<Replication> messages) implements Message {
+        public MessageBatch {
             messages = List.copyOf(messages);
         }
     }
@@ -171,11 +171,12 @@ public sealed interface Message
     record AskArchiveSettings(long callId) implements AboutSpool {}
 
     /**
-     * @param place empty if the node has no archive
+     * @param location empty if the node has no archive
      * @param keyId empty if it does not encrypt
      */
     @Tag(value = 6, since = FeatureLevel.ARCHIVE_CHECKS)
-    record ArchiveSettingsTold(long callId, String place, String keyId) implements AboutSpool {}
+    record ArchiveSettingsReported(long callId, String location, String keyId)
+            implements AboutSpool {}
 
     /** Between two storage nodes. */
     @Tag(value = 2, since = FeatureLevel.FIRST)
@@ -190,28 +191,28 @@ public sealed interface Message
     /**
      * A router, or auto-admin for the system group, calls a replica.
      *
-     * @param waiter only a call with a deadline may be dropped or refused for overload
+     * @param tenant only a call with a deadline may be dropped or refused for overload
      */
     @Tag(
             value = {3, 40},
             since = FeatureLevel.FIRST)
     @To(Address.Role.STORAGE)
-    record PartitionCall(long callId, GroupId group, PartitionRequest<?> request, Waiter waiter)
+    record PartitionCall(long callId, GroupId group, PartitionRequest<?> request, Tenant tenant)
             implements Message, ToGroup {
         /** A call of the system, which is served however long it has waited. */
         public PartitionCall(long callId, GroupId group, PartitionRequest<?> request) {
-            this(callId, group, request, Waiter.NONE);
+            this(callId, group, request, Tenant.NONE);
         }
 
         public boolean hasDeadline() {
-            return waiter.hasDeadline();
+            return tenant.hasDeadline();
         }
 
         public int timeLeftMillis() {
-            return waiter.timeLeftMillis();
+            return tenant.timeLeftMillis();
         }
 
-        public PartitionCall with(Waiter other) {
+        public PartitionCall with(Tenant other) {
             return new PartitionCall(callId, group, request, other);
         }
 

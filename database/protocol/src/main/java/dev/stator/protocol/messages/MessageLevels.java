@@ -12,7 +12,7 @@ import static dev.stator.protocol.encoding.FeatureLevel.SUCCESSORS;
 
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.replication.GroupMessage;
@@ -35,13 +35,13 @@ final class MessageLevels {
         return create.table().levelToCreate();
     }
 
-    static int levelOf(AdminRequest.StartTransfer start) {
+    static int levelOf(AdminRequest.StartImportExport start) {
         if (!start.table().schema().vectorIndexes().isEmpty()) {
             return FeatureLevel.VECTOR_INDEXES; // An older node would create ordinary indexes.
         }
-        TransferSpec spec = start.spec();
-        return spec.path().hasSpareSlashes() || !spec.equals(spec.withoutTableKey())
-                ? FeatureLevel.TRANSFERS_AS_SENT
+        ImportExportSpec spec = start.spec();
+        return spec.path().hasExtraSlashes() || !spec.equals(spec.withoutTableKey())
+                ? FeatureLevel.IMPORTS_AS_SENT
                 : FIRST;
     }
 
@@ -58,8 +58,8 @@ final class MessageLevels {
             case GroupMessage.Accept _,
                     GroupMessage.Accepted _,
                     GroupMessage.Behind _,
-                    GroupMessage.Inquiry _,
-                    GroupMessage.InquiryAnswer _,
+                    GroupMessage.PreVote _,
+                    GroupMessage.PreVoteAnswer _,
                     GroupMessage.Prepare _,
                     GroupMessage.Promise _,
                     GroupMessage.Refusal _,
@@ -69,8 +69,8 @@ final class MessageLevels {
                     FIRST;
             case GroupMessage.LogLost _, GroupMessage.Readmission _ -> DISKS_REPLACED;
             case GroupMessage.Removed _, GroupMessage.Left _ -> MEMBERS_CHANGE;
-            case GroupMessage.Unfilled _, GroupMessage.LogStart _ -> NODES_JOIN;
-            case GroupMessage.HandedOver _ -> SUCCESSORS;
+            case GroupMessage.StoreEmpty _, GroupMessage.LogStart _ -> NODES_JOIN;
+            case GroupMessage.LeadershipTransfer _ -> SUCCESSORS;
         };
     }
 
@@ -123,7 +123,7 @@ final class MessageLevels {
                     PartitionResponse.Refused _,
                     PartitionResponse.Finished _,
                     PartitionResponse.Conflict _,
-                    PartitionResponse.Untimely _,
+                    PartitionResponse.TimestampRejected _,
                     PartitionResponse.GotVersion _,
                     PartitionResponse.NotLeader _,
                     PartitionResponse.NotHere _,

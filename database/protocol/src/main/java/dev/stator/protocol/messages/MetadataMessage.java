@@ -63,12 +63,12 @@ public sealed interface MetadataMessage extends Message {
      *
      * @param child as it began, with the members that its parent has
      */
-    record MadeSplit(GroupId parent, OwnedPartition child) {}
+    record CommittedSplit(GroupId parent, OwnedPartition child) {}
 
     /** A storage node tells MemDS the splits of the groups of a {@link PushRoutes}. */
     @Tag(value = 26, since = FeatureLevel.SPLITS_ANNOUNCED)
     @To(Address.Role.MEMDS)
-    record PushSplits(List<MadeSplit> splits) implements MetadataMessage {
+    record PushSplits(List<CommittedSplit> splits) implements MetadataMessage {
         public PushSplits {
             splits = List.copyOf(splits);
         }
@@ -122,8 +122,8 @@ public sealed interface MetadataMessage extends Message {
     /** A storage node tells auto-admin how members keep up, a slice in turn. */
     @Tag(value = 11, since = FeatureLevel.NODES_JOIN)
     @To(Address.Role.ADMIN)
-    record ProgressTold(List<GroupProgress> groups) implements MetadataMessage {
-        public ProgressTold {
+    record ProgressReported(List<GroupProgress> groups) implements MetadataMessage {
+        public ProgressReported {
             groups = List.copyOf(groups);
         }
     }
@@ -148,7 +148,7 @@ public sealed interface MetadataMessage extends Message {
     /**
      * A table as MemDS holds it.
      *
-     * @param table takes requests; with all its partitions, or in {@link PushPieces} its outline
+     * @param table takes requests; with all its partitions, or in {@link PushChunks} its outline
      * @param version rises with every change of the table
      * @param routes what is known of its groups, where anything is
      */
@@ -164,7 +164,7 @@ public sealed interface MetadataMessage extends Message {
      * @param after the slice is of the tables above this one
      * @param upTo and not above this one
      */
-    record TableSlice(TableId after, TableId upTo, List<TableEntry> tables) {
+    record TablePage(TableId after, TableId upTo, List<TableEntry> tables) {
         /** Below every table. */
         public static final TableId START = new TableId(0);
 
@@ -175,9 +175,9 @@ public sealed interface MetadataMessage extends Message {
          * For a node that is no MemDS node: it is to know no table, and answers that it is there.
          * No other slice ends before it begins.
          */
-        public static final TableSlice NOTHING = new TableSlice(END, START, List.of());
+        public static final TablePage NOTHING = new TablePage(END, START, List.of());
 
-        public TableSlice {
+        public TablePage {
             tables = List.copyOf(tables);
         }
     }
@@ -189,8 +189,9 @@ public sealed interface MetadataMessage extends Message {
      *     one is dropped
      * @param term of the auto-admin that speaks: the ballot round in which its node leads the
      *     system group
-     * @param provenCallId the latest push of the term after which the MemDS node knew everything,
-     *     and since whose answer the sender has proved that it leads; zero if there is none
+     * @param confirmedCallId the latest push of the term after which the MemDS node knew
+     *     everything, and since whose answer the sender has proved that it leads; zero if there is
+     *     none
      * @param removed tables that take no more requests
      */
     @Tag(value = 3, since = FeatureLevel.FIRST)
@@ -198,10 +199,10 @@ public sealed interface MetadataMessage extends Message {
     record PushTables(
             long callId,
             long term,
-            long provenCallId,
+            long confirmedCallId,
             List<TableEntry> changed,
             List<TableId> removed,
-            TableSlice slice)
+            TablePage page)
             implements MetadataMessage {
         public PushTables {
             changed = List.copyOf(changed);
@@ -223,12 +224,12 @@ public sealed interface MetadataMessage extends Message {
      * @param partitionCount how many the table and its indexes have in all
      * @param routes what is known of the groups of these, where anything is
      */
-    record TablePiece(
+    record TableChunk(
             TableId table,
             long partitionCount,
             List<OwnedPartition> partitions,
             List<GroupRoute> routes) {
-        public TablePiece {
+        public TableChunk {
             partitions = List.copyOf(partitions);
             routes = List.copyOf(routes);
         }
@@ -237,15 +238,15 @@ public sealed interface MetadataMessage extends Message {
     /**
      * A push of bounded size, however many partitions the tables have.
      *
-     * @param outlines the push, with tables that lack their partitions. Its slice may name one
-     *     table above its range, whose last piece is yet to come
-     * @param pieces of these tables
+     * @param headers the push, with tables that lack their partitions. Its slice may name one table
+     *     above its range, whose last piece is yet to come
+     * @param chunks of these tables
      */
     @Tag(value = 20, since = FeatureLevel.PARTITIONS_APART)
     @To(Address.Role.MEMDS)
-    record PushPieces(PushTables outlines, List<TablePiece> pieces) implements MetadataMessage {
-        public PushPieces {
-            pieces = List.copyOf(pieces);
+    record PushChunks(PushTables headers, List<TableChunk> chunks) implements MetadataMessage {
+        public PushChunks {
+            chunks = List.copyOf(chunks);
         }
     }
 
@@ -284,7 +285,7 @@ public sealed interface MetadataMessage extends Message {
      */
     @Tag(value = 4, since = FeatureLevel.FIRST)
     @To(Address.Role.ADMIN)
-    record TablesTaken(long callId, long term, boolean ready) implements MetadataMessage {}
+    record TablesApplied(long callId, long term, boolean ready) implements MetadataMessage {}
 
     /**
      * Auto-admin tells a node which nodes the cluster has. It does so again and again, one node in
@@ -302,7 +303,7 @@ public sealed interface MetadataMessage extends Message {
     /** The answer to {@link AskUsage}. */
     @Tag(value = 13, since = FeatureLevel.PLACEMENT)
     @To(Address.Role.ADMIN)
-    record UsageTold(long callId, NodeUsage usage) implements MetadataMessage {}
+    record UsageReported(long callId, NodeUsage usage) implements MetadataMessage {}
 
     /** A router asks for a table by account and name. */
     @Tag(value = 5, since = FeatureLevel.FIRST)
@@ -322,20 +323,21 @@ public sealed interface MetadataMessage extends Message {
             implements MetadataMessage {}
 
     /** Which of a table's partitions is meant. */
-    sealed interface Spot {
+    sealed interface PartitionSelector {
         /** The one that holds the key: the floor of the key among the partitions' first keys. */
         @Tag(1)
-        record At(PlacementKey key) implements Spot {}
+        record At(PlacementKey key) implements PartitionSelector {}
 
         /** The one that holds the keys right below the key; the last one where there is no key. */
         @Tag(2)
-        record Below(Optional<PlacementKey> key) implements Spot {}
+        record Below(Optional<PlacementKey> key) implements PartitionSelector {}
     }
 
     /** A router asks for a partition of a table. */
     @Tag(value = 7, since = FeatureLevel.FIRST)
     @To(Address.Role.MEMDS)
-    record FindPartition(long callId, TableId table, Spot spot) implements MetadataMessage {}
+    record FindPartition(long callId, TableId table, PartitionSelector selector)
+            implements MetadataMessage {}
 
     /**
      * The answer to {@link FindPartition}.

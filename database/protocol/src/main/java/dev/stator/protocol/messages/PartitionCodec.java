@@ -12,8 +12,8 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.items.VersionFields;
-import dev.stator.protocol.items.Waiter;
 import dev.stator.protocol.streams.StreamFields;
 import java.util.Optional;
 
@@ -57,7 +57,7 @@ final class PartitionCodec {
     private static final int INDETERMINATE = 9;
     private static final int FINISHED = 10;
     private static final int CONFLICT = 11;
-    private static final int UNTIMELY = 12;
+    private static final int TIMESTAMP_REJECTED = 12;
     private static final int GOT_VERSION = 13;
     private static final int CHANGES_READ = 14;
     private static final int KEPT_CHANGES = 15;
@@ -85,7 +85,7 @@ final class PartitionCodec {
         Fields.writeGroup(writer, call.group());
         write(writer, call.request());
         if (call.hasDeadline()) {
-            writer.writeVarint(call.waiter().account());
+            writer.writeVarint(call.tenant().account());
             writer.writeVarint(call.timeLeftMillis());
         }
     }
@@ -95,7 +95,7 @@ final class PartitionCodec {
                 reader.readVarint(),
                 Fields.readGroup(reader),
                 readRequest(reader),
-                hasDeadline ? new Waiter(reader.readVarint(), reader.readVarint32()) : Waiter.NONE);
+                hasDeadline ? new Tenant(reader.readVarint(), reader.readVarint32()) : Tenant.NONE);
     }
 
     static void write(BinaryWriter writer, PartitionRequest<?> request) {
@@ -188,7 +188,7 @@ final class PartitionCodec {
             case PREPARE ->
                     new PartitionRequest.Prepare(
                             Fields.readKey(reader),
-                            TransactionFields.readMark(reader),
+                            TransactionFields.readIntent(reader),
                             Fields.readOptional(reader, PartitionCodec::readChange),
                             Fields.readOptional(reader, ExpressionCodec::readCondition),
                             reader.readBoolean(),
@@ -301,7 +301,7 @@ final class PartitionCodec {
     private static void write(BinaryWriter writer, PartitionRequest.Prepare prepare) {
         writer.writeByte(PREPARE);
         Fields.writeKey(writer, prepare.key());
-        TransactionFields.write(writer, prepare.mark());
+        TransactionFields.write(writer, prepare.intent());
         Fields.writeOptional(writer, prepare.change(), PartitionCodec::write);
         Fields.writeOptional(writer, prepare.condition(), ExpressionCodec::write);
         writer.writeBoolean(prepare.images());
@@ -420,13 +420,13 @@ final class PartitionCodec {
             case PartitionResponse.Overloaded() -> writer.writeByte(OVERLOADED);
             case PartitionResponse.Indeterminate() -> writer.writeByte(INDETERMINATE);
             case PartitionResponse.Finished() -> writer.writeByte(FINISHED);
-            case PartitionResponse.Conflict(var mark, boolean stalled) -> {
+            case PartitionResponse.Conflict(var intent, boolean stalled) -> {
                 writer.writeByte(CONFLICT);
-                TransactionFields.write(writer, mark);
+                TransactionFields.write(writer, intent);
                 writer.writeBoolean(stalled);
             }
-            case PartitionResponse.Untimely(long notAboveMicros) -> {
-                writer.writeByte(UNTIMELY);
+            case PartitionResponse.TimestampRejected(long notAboveMicros) -> {
+                writer.writeByte(TIMESTAMP_REJECTED);
                 writer.writeVarint(notAboveMicros);
             }
             case PartitionResponse.GotVersion got -> write(writer, got);
@@ -571,8 +571,8 @@ final class PartitionCodec {
             case FINISHED -> new PartitionResponse.Finished();
             case CONFLICT ->
                     new PartitionResponse.Conflict(
-                            TransactionFields.readMark(reader), reader.readBoolean());
-            case UNTIMELY -> new PartitionResponse.Untimely(reader.readVarint());
+                            TransactionFields.readIntent(reader), reader.readBoolean());
+            case TIMESTAMP_REJECTED -> new PartitionResponse.TimestampRejected(reader.readVarint());
             case GOT_VERSION ->
                     new PartitionResponse.GotVersion(
                             readAnsweredItem(reader),

@@ -23,8 +23,8 @@ import java.util.List;
  * its payload and length.
  */
 final class ReplicationCodec {
-    private static final int INQUIRY = 1;
-    private static final int INQUIRY_ANSWER = 2;
+    private static final int PRE_VOTE = 1;
+    private static final int PRE_VOTE_ANSWER = 2;
     private static final int PREPARE = 3;
     private static final int PROMISE = 4;
     private static final int REFUSAL = 5;
@@ -38,9 +38,9 @@ final class ReplicationCodec {
     private static final int READMISSION = 13;
     private static final int REMOVED = 14;
     private static final int LEFT = 15;
-    private static final int UNFILLED = 16;
+    private static final int STORE_EMPTY = 16;
     private static final int LOG_START = 17;
-    private static final int HANDED_OVER = 18;
+    private static final int LEADERSHIP_TRANSFER = 18;
 
     private static final int HEARTBEAT = 1;
     private static final int HEARTBEAT_ANSWER = 2;
@@ -62,9 +62,9 @@ final class ReplicationCodec {
 
     static void write(BinaryWriter writer, GroupMessage message) {
         switch (message) {
-            case GroupMessage.Inquiry ignored -> start(writer, INQUIRY, message);
-            case GroupMessage.InquiryAnswer(var ballot, boolean leaderHealthy) -> {
-                start(writer, INQUIRY_ANSWER, message);
+            case GroupMessage.PreVote ignored -> start(writer, PRE_VOTE, message);
+            case GroupMessage.PreVoteAnswer(var ballot, boolean leaderHealthy) -> {
+                start(writer, PRE_VOTE_ANSWER, message);
                 writer.writeBoolean(leaderHealthy);
             }
             case GroupMessage.Prepare(var ballot, long committedLsn) -> {
@@ -75,11 +75,11 @@ final class ReplicationCodec {
                             var ballot,
                             long lastLsn,
                             var lastBallot,
-                            long trimmedLsn) -> {
+                            long truncatedLsn) -> {
                 start(writer, PROMISE, message);
                 writer.writeVarint(lastLsn);
                 Fields.writeBallot(writer, lastBallot);
-                writer.writeVarint(trimmedLsn);
+                writer.writeVarint(truncatedLsn);
             }
             case GroupMessage.Refusal(var ballot, var promised, boolean leaseHeld) -> {
                 start(writer, REFUSAL, message);
@@ -97,7 +97,7 @@ final class ReplicationCodec {
                 writer.writeVarint(accepted.lsn());
                 writer.writeVarint(accepted.committedLsn());
                 writer.writeVarint(accepted.flushedLsn());
-                writer.writeVarint(accepted.grantIncarnation());
+                writer.writeVarint(accepted.leaseIncarnation());
             }
             case GroupMessage.Behind(var ballot, long tryFromLsn, long flushedLsn) -> {
                 start(writer, BEHIND, message);
@@ -114,9 +114,9 @@ final class ReplicationCodec {
                 writer.writeVarint(incarnation);
                 writer.writeVarint(lsn);
             }
-            case GroupMessage.Unfilled ignored -> start(writer, UNFILLED, message);
+            case GroupMessage.StoreEmpty ignored -> start(writer, STORE_EMPTY, message);
             case GroupMessage.LogStart logStart -> write(writer, logStart);
-            case GroupMessage.HandedOver handedOver -> write(writer, handedOver);
+            case GroupMessage.LeadershipTransfer transfer -> write(writer, transfer);
             case GroupMessage.Left ignored -> start(writer, LEFT, message);
             case GroupMessage.Removed(var ballot, long lsn) -> {
                 start(writer, REMOVED, message);
@@ -134,8 +134,8 @@ final class ReplicationCodec {
         int kind = reader.readByte();
         Ballot ballot = Fields.readBallot(reader);
         return switch (kind) {
-            case INQUIRY -> new GroupMessage.Inquiry(ballot);
-            case INQUIRY_ANSWER -> new GroupMessage.InquiryAnswer(ballot, reader.readBoolean());
+            case PRE_VOTE -> new GroupMessage.PreVote(ballot);
+            case PRE_VOTE_ANSWER -> new GroupMessage.PreVoteAnswer(ballot, reader.readBoolean());
             case PREPARE -> new GroupMessage.Prepare(ballot, reader.readVarint());
             case PROMISE ->
                     new GroupMessage.Promise(
@@ -162,14 +162,14 @@ final class ReplicationCodec {
             case LOG_LOST -> new GroupMessage.LogLost(ballot, reader.readVarint());
             case READMISSION ->
                     new GroupMessage.Readmission(ballot, reader.readVarint(), reader.readVarint());
-            case UNFILLED -> new GroupMessage.Unfilled(ballot);
+            case STORE_EMPTY -> new GroupMessage.StoreEmpty(ballot);
             case LOG_START ->
                     new GroupMessage.LogStart(
                             ballot,
                             reader.readVarint(),
                             Fields.readBallot(reader),
                             readConfiguration(reader));
-            case HANDED_OVER -> readHandedOver(reader, ballot);
+            case LEADERSHIP_TRANSFER -> readLeadershipTransfer(reader, ballot);
             case LEFT -> new GroupMessage.Left(ballot);
             case REMOVED -> new GroupMessage.Removed(ballot, reader.readVarint());
             default -> throw Fields.unknown("kind of group message", kind);
@@ -185,13 +185,13 @@ final class ReplicationCodec {
         writer.writeBytes(logStart.configuration().encode());
     }
 
-    private static void write(BinaryWriter writer, GroupMessage.HandedOver handedOver) {
-        start(writer, HANDED_OVER, handedOver);
-        Fields.writeList(writer, handedOver.successors(), Fields::writeNode);
+    private static void write(BinaryWriter writer, GroupMessage.LeadershipTransfer transfer) {
+        start(writer, LEADERSHIP_TRANSFER, transfer);
+        Fields.writeList(writer, transfer.successors(), Fields::writeNode);
     }
 
-    private static GroupMessage readHandedOver(BinaryReader reader, Ballot ballot) {
-        return new GroupMessage.HandedOver(
+    private static GroupMessage readLeadershipTransfer(BinaryReader reader, Ballot ballot) {
+        return new GroupMessage.LeadershipTransfer(
                 ballot, Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode));
     }
 
@@ -224,7 +224,7 @@ final class ReplicationCodec {
         writer.writeVarint(accept.previousLsn());
         writeRelative(writer, accept.previousBallot(), accept.ballot());
         writer.writeVarint(accept.committedLsn());
-        writer.writeVarint(accept.trimLsn());
+        writer.writeVarint(accept.truncateLsn());
         writer.writeVarint(accept.incarnation());
         writeEntries(writer, accept.entries(), accept.ballot(), accept.previousLsn() + 1);
     }
@@ -233,11 +233,17 @@ final class ReplicationCodec {
         long previousLsn = reader.readVarint();
         Ballot previousBallot = readRelative(reader, ballot);
         long committedLsn = reader.readVarint();
-        long trimLsn = reader.readVarint();
+        long truncateLsn = reader.readVarint();
         long incarnation = reader.readVarint();
         List<LogEntry> entries = readEntries(reader, ballot, previousLsn + 1);
         return new GroupMessage.Accept(
-                ballot, previousLsn, previousBallot, entries, committedLsn, trimLsn, incarnation);
+                ballot,
+                previousLsn,
+                previousBallot,
+                entries,
+                committedLsn,
+                truncateLsn,
+                incarnation);
     }
 
     static void write(BinaryWriter writer, LogEntry entry) {
@@ -300,12 +306,12 @@ final class ReplicationCodec {
                             long incarnation,
                             long sequence,
                             long lastAnswerSeen,
-                            var ceded) -> {
+                            var steppedDown) -> {
                 writer.writeByte(HEARTBEAT);
                 writer.writeVarint(incarnation);
                 writer.writeVarint(sequence);
                 writer.writeVarint(lastAnswerSeen);
-                Fields.writeList(writer, ceded, ReplicationCodec::write);
+                Fields.writeList(writer, steppedDown, ReplicationCodec::write);
             }
             case NodeMessage.HeartbeatAnswer answer -> {
                 writer.writeByte(HEARTBEAT_ANSWER);

@@ -24,7 +24,7 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
     long snapshotId();
 
     /** The sender has clients to serve: the receiver is to take the rows of all at its pace. */
-    @Tag(value = 24, since = FeatureLevel.SHARED_PACE)
+    @Tag(value = 24, since = FeatureLevel.SHARED_PACING)
     record SenderBusy(GroupId group, long snapshotId) implements SnapshotMessage {}
 
     /**
@@ -75,9 +75,10 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
         }
 
         /** The same with a span, and the checksum over both. */
-        public SnapshotChunk spanning(SnapshotCursor from, byte[] toKey, List<RangeDelete> gone) {
-            int checksum = ChunkChecksum.of(this, new Span(from, toKey, gone, 0));
-            Optional<Span> sealed = Optional.of(new Span(from, toKey, gone, checksum));
+        public SnapshotChunk spanning(
+                SnapshotCursor from, byte[] toKey, List<RangeDelete> deletes) {
+            int checksum = ChunkChecksum.of(this, new Span(from, toKey, deletes, 0));
+            Optional<Span> sealed = Optional.of(new Span(from, toKey, deletes, checksum));
             return new SnapshotChunk(group, snapshotId, index, lsn, state, writes, last, sealed);
         }
 
@@ -116,7 +117,8 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
 
     /** The receiver has all chunks up to this one; after the last one, on its disk. */
     @Tag(value = 10, since = FeatureLevel.FIRST)
-    record SnapshotTaken(GroupId group, long snapshotId, int index) implements SnapshotMessage {}
+    record ChunkAcknowledged(GroupId group, long snapshotId, int index)
+            implements SnapshotMessage {}
 
     /**
      * Asks for the rows of a range that is damaged at the asker.

@@ -21,8 +21,8 @@ public sealed interface SplitMessage extends Message {
     /** A storage node tells auto-admin of its hottest and largest partitions. */
     @Tag(value = 1, since = FeatureLevel.SPLITS)
     @To(Address.Role.ADMIN)
-    record FindingsTold(List<SplitFinding> findings) implements SplitMessage {
-        public FindingsTold {
+    record FindingsReported(List<SplitFinding> findings) implements SplitMessage {
+        public FindingsReported {
             findings = List.copyOf(findings);
         }
     }
@@ -31,13 +31,17 @@ public sealed interface SplitMessage extends Message {
      * Auto-admin asks the leader of a partition to split it. It is repeated until it is answered.
      *
      * @param key the first one of the child
-     * @param first the member that is to lead the child
+     * @param preferredLeader the member that is to lead the child
      * @param table empty for a partition of an index
      */
     @Tag(value = 2, since = FeatureLevel.SPLITS)
     @To(Address.Role.STORAGE)
     record SplitPartition(
-            GroupId group, GroupId child, PlacementKey key, NodeId first, Optional<TableView> table)
+            GroupId group,
+            GroupId child,
+            PlacementKey key,
+            NodeId preferredLeader,
+            Optional<TableView> table)
             implements SplitMessage, ToGroup {}
 
     /**

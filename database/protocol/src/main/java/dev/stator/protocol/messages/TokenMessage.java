@@ -18,7 +18,7 @@ public sealed interface TokenMessage extends Message {
     /** A router asks for tokens. Without claims it only asks whether the node answers. */
     @Tag(value = 1, since = FeatureLevel.THROTTLING)
     @To(Address.Role.MEMDS)
-    record AskTokens(long callId, List<Claim> claims) implements TokenMessage {
+    record AskTokens(long callId, List<TokenClaim> claims) implements TokenMessage {
         public AskTokens {
             claims = List.copyOf(claims);
         }
@@ -44,7 +44,8 @@ public sealed interface TokenMessage extends Message {
      * What a router tells and wants of one bucket. It holds all that a GAC node needs, so that the
      * node may have started just now.
      */
-    record Claim(BucketId bucket, Terms terms, Recollection last, Usage usage, Want want) {
+    record TokenClaim(
+            BucketId bucket, Terms terms, LastGrant last, Usage usage, WantedTokens want) {
         /** Returns whether the router has no requests. Its terms may then be out of date. */
         public boolean isIdle() {
             return want.units() == 0;
@@ -61,10 +62,10 @@ public sealed interface TokenMessage extends Message {
     /**
      * What the router remembers of the bucket.
      *
-     * @param toldBy the node that made the last grant; empty if there was none
+     * @param grantedBy the node that made the last grant; empty if there was none
      * @param balanceUnits the most that the bucket can hold now
      */
-    record Recollection(Optional<NodeId> toldBy, @Signed double balanceUnits) {}
+    record LastGrant(Optional<NodeId> grantedBy, @Signed double balanceUnits) {}
 
     /**
      * The traffic at one router.
@@ -72,13 +73,13 @@ public sealed interface TokenMessage extends Message {
      * @param spentUnits since the last claim; negative if refunds outweigh
      * @param demandPerSecond the units of all requests, throttled ones included
      * @param consumedPerSecond the units of the admitted requests
-     * @param isCrowded whether the router has found that the nodes have no room
+     * @param isOverloaded whether the router has found that the nodes have no room
      */
     record Usage(
             @Signed double spentUnits,
             double demandPerSecond,
             double consumedPerSecond,
-            boolean isCrowded) {}
+            boolean isOverloaded) {}
 
     /**
      * How many tokens a router wants to hold.
@@ -87,7 +88,7 @@ public sealed interface TokenMessage extends Message {
      * @param waitingUnits the part that requests wait for
      * @param requestUnits the mean cost of a request; a smaller grant would only cause debt
      */
-    record Want(double units, double waitingUnits, double requestUnits) {}
+    record WantedTokens(double units, double waitingUnits, double requestUnits) {}
 
     /**
      * The tokens that a router holds from its claim on. They replace those that it held before.

@@ -3,7 +3,7 @@ package dev.stator.protocol.messages;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 
 /** What messages say of transactions. */
 final class TransactionFields {
@@ -18,13 +18,13 @@ final class TransactionFields {
         return new TransactionId(reader.readFixed64(), reader.readFixed64());
     }
 
-    static void write(BinaryWriter writer, TransactionMark mark) {
-        write(writer, mark.id());
-        writer.writeString(mark.ledgerKey());
-        writer.writeFixed64(mark.timestampMicros());
+    static void write(BinaryWriter writer, TransactionIntent intent) {
+        write(writer, intent.id());
+        writer.writeString(intent.ledgerKey());
+        writer.writeFixed64(intent.timestampMicros());
     }
 
-    static TransactionMark readMark(BinaryReader reader) {
-        return new TransactionMark(readId(reader), reader.readString(), reader.readFixed64());
+    static TransactionIntent readIntent(BinaryReader reader) {
+        return new TransactionIntent(readId(reader), reader.readString(), reader.readFixed64());
     }
 }

@@ -11,7 +11,7 @@ public final class NodeFields {
     public static final int NODE_BYTES_MIN = Fields.NODE_BYTES + 4;
 
     /** A bit of the last byte of a node; above it stand its roles, zero for all. */
-    private static final int LEAVES = 1;
+    private static final int DRAINING = 1;
 
     private static final int ROLES_SHIFT = 1;
 
@@ -27,7 +27,7 @@ public final class NodeFields {
         writer.writeString(node.rpc());
         boolean hasRack = !node.rack().isEmpty();
         writer.writeByte(
-                (node.leaves() ? LEAVES : 0)
+                (node.isDraining() ? DRAINING : 0)
                         | node.roles().code() << ROLES_SHIFT
                         | (hasRack ? HAS_RACK : 0));
         if (hasRack) {
@@ -45,7 +45,7 @@ public final class NodeFields {
                         reader.readString(),
                         false);
         int rest = reader.readByte();
-        return node.leaving((rest & LEAVES) != 0)
+        return node.withDraining((rest & DRAINING) != 0)
                 .as(NodeRoles.ofCode((rest & ~HAS_RACK) >> ROLES_SHIFT))
                 .inRack((rest & HAS_RACK) == 0 ? "" : reader.readString());
     }

@@ -19,11 +19,11 @@ import java.util.Optional;
  * @param backfilledTo it holds the entries of all items below this key which were there before the
  *     index, or before its repair
  * @param backfilled whether that is all of them
- * @param unswept present during a repair: the keys of the index among which entries may be left
- *     that no item has any more
+ * @param cleanupRange present during a repair: the keys of the index among which entries may be
+ *     left that no item has any more
  */
 public record FeedPosition(
-        long lsn, PlacementKey backfilledTo, boolean backfilled, Optional<KeyRange> unswept) {
+        long lsn, PlacementKey backfilledTo, boolean backfilled, Optional<KeyRange> cleanupRange) {
     /** Nothing was taken yet. */
     public static final FeedPosition START = new FeedPosition(0, PlacementKey.FIRST, false);
 
@@ -41,14 +41,14 @@ public record FeedPosition(
     }
 
     public boolean isInRepair() {
-        return unswept.isPresent();
+        return cleanupRange.isPresent();
     }
 
     public FeedPosition withLsn(long reached) {
-        return new FeedPosition(reached, backfilledTo, backfilled, unswept);
+        return new FeedPosition(reached, backfilledTo, backfilled, cleanupRange);
     }
 
-    public FeedPosition withUnswept(Optional<KeyRange> rest) {
+    public FeedPosition withCleanupRange(Optional<KeyRange> rest) {
         return new FeedPosition(lsn, backfilledTo, backfilled, rest);
     }
 
@@ -56,7 +56,7 @@ public record FeedPosition(
         writer.writeVarint(lsn);
         Fields.writeKey(writer, backfilledTo);
         writer.writeByte((backfilled ? BACKFILLED : 0) | (isInRepair() ? IN_REPAIR : 0));
-        unswept.ifPresent(range -> Fields.writeRange(writer, range));
+        cleanupRange.ifPresent(range -> Fields.writeRange(writer, range));
     }
 
     public static FeedPosition read(BinaryReader reader) {
@@ -66,8 +66,8 @@ public record FeedPosition(
         if ((flags & ~(BACKFILLED | IN_REPAIR)) != 0) {
             throw new MalformedEncodingException("unknown flags of a position: " + flags);
         }
-        Optional<KeyRange> unswept =
+        Optional<KeyRange> cleanupRange =
                 (flags & IN_REPAIR) == 0 ? Optional.empty() : Optional.of(Fields.readRange(reader));
-        return new FeedPosition(lsn, backfilledTo, (flags & BACKFILLED) != 0, unswept);
+        return new FeedPosition(lsn, backfilledTo, (flags & BACKFILLED) != 0, cleanupRange);
     }
 }

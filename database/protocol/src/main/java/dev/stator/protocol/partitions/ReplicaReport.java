@@ -20,7 +20,7 @@ public record ReplicaReport(
     /** What a replica has of its items. */
     public enum Content {
         @Tag(0)
-        WHOLE,
+        INTACT,
         /** It has none: it waits for a snapshot, or is a log replica. */
         @Tag(1)
         INCOMPLETE,
@@ -30,7 +30,7 @@ public record ReplicaReport(
         @Tag(3)
         STOPPED,
         /** It has its items, and is fetching stream records from other nodes. */
-        @Tag(value = 4, since = FeatureLevel.HEALED_STREAMS)
+        @Tag(value = 4, since = FeatureLevel.STREAM_REPAIRS)
         LACKS_RECORDS
     }
 

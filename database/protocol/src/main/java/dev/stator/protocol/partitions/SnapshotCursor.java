@@ -60,18 +60,18 @@ public record SnapshotCursor(byte[] key, long lsn, byte[] state) {
      */
     public StorePosition asPosition() {
         BinaryWriter writer = new BinaryWriter();
-        writer.writeRaw(StorePosition.VOID.state());
+        writer.writeRaw(StorePosition.NO_STORE.state());
         write(writer);
         return isStart() || writer.size() > StoreBatch.STATE_BYTES_MAX
-                ? StorePosition.VOID
+                ? StorePosition.NO_STORE
                 : new StorePosition(0, writer.toByteArray());
     }
 
     /** How much of a snapshot a store has. */
     public static SnapshotCursor at(StorePosition position) {
         byte[] state = position.state();
-        int from = StorePosition.VOID.state().length;
-        return position.isVoid() && state.length > from
+        int from = StorePosition.NO_STORE.state().length;
+        return position.isNoStore() && state.length > from
                 ? read(new BinaryReader(state, from, state.length))
                 : START;
     }

@@ -37,14 +37,14 @@ final class PeerPath {
     private static final int PROBE_EVERY_TICKS = 2;
 
     /** The direct link, or the two links of one relay. */
-    private static final class Way {
+    private static final class Route {
         private final @Nullable NodeId relay;
         private long answeredTick;
 
         /** From a late answer to a probe until one that is in time. */
         private boolean isSlow;
 
-        Way(@Nullable NodeId relay, long tick) {
+        Route(@Nullable NodeId relay, long tick) {
             this.relay = relay;
             this.answeredTick = tick;
         }
@@ -54,14 +54,14 @@ final class PeerPath {
         }
     }
 
-    private final Way direct = new Way(null, -FAILED_TICKS);
-    private @Nullable Way relayed;
+    private final Route direct = new Route(null, -FAILED_TICKS);
+    private @Nullable Route relayed;
 
     /** Null while the node is unreachable. */
-    private @Nullable Way chosen;
+    private @Nullable Route chosen;
 
     /** The way that failed while it was chosen, until it answers or is given up. */
-    private @Nullable Way failed;
+    private @Nullable Route failed;
 
     /** The first tick since which nothing was sent over the failed way. */
     private long leftTick;
@@ -78,7 +78,7 @@ final class PeerPath {
     /** Whether the node has refused a lease since the last probe, as it does over a slow link. */
     private boolean needsProbe;
 
-    private long healedTick = -STEADY_TICKS;
+    private long recoveredTick = -STEADY_TICKS;
     private long relayedUntilTick;
     private long nextProbeTick;
     private int relaysTried;
@@ -103,7 +103,7 @@ final class PeerPath {
         if (relayed != null && relay.equals(relayed.relay)) {
             relayed.isSlow = !isInTime;
         } else if (isInTime && !hasFastRelay(tick)) {
-            relayed = new Way(relay, tick);
+            relayed = new Route(relay, tick);
         }
     }
 
@@ -112,7 +112,7 @@ final class PeerPath {
         if (relayed != null && relay.equals(relayed.relay)) {
             relayed.answeredTick = tick;
         } else if (workingRelay(tick) == null) {
-            relayed = new Way(relay, tick);
+            relayed = new Route(relay, tick);
         }
     }
 
@@ -131,7 +131,7 @@ final class PeerPath {
         }
     }
 
-    void greeted(boolean isAdmitted) {
+    void onHandshake(boolean isAdmitted) {
         isRefused = !isAdmitted;
     }
 
@@ -139,7 +139,7 @@ final class PeerPath {
         return !isRefused && tick - overdueTick <= STEADY_TICKS;
     }
 
-    boolean takesRelayed(long tick) {
+    boolean acceptsRelayed(long tick) {
         return answersRelayedProbes(tick - LOST_TICKS);
     }
 
@@ -147,8 +147,8 @@ final class PeerPath {
         direct.answeredTick = tick;
         if (isBroken) {
             isBroken = false;
-            relayedUntilTick = tick - healedTick < STEADY_TICKS ? tick + STEADY_TICKS : 0;
-            healedTick = tick;
+            relayedUntilTick = tick - recoveredTick < STEADY_TICKS ? tick + STEADY_TICKS : 0;
+            recoveredTick = tick;
         }
         if (!isAvoided(tick)) {
             relaysTried = 0;
@@ -157,7 +157,7 @@ final class PeerPath {
 
     /** Chooses the path by the answers so far, and returns whether it is another one. */
     boolean choose(long tick) {
-        Way before = chosen;
+        Route before = chosen;
         // After so long a silence, the answers to heartbeats may be as old.
         direct.isSlow |= tick - direct.answeredTick >= SLOW_TICKS;
         if (isOverdue(tick) || direct.isSlow) {

@@ -80,7 +80,7 @@ public final class Relay {
     }
 
     /** The cluster has these nodes from now on. */
-    public void become(List<ClusterNode> nodes) {
+    public void setNodes(List<ClusterNode> nodes) {
         zones.clear();
         for (ClusterNode node : nodes) {
             zones.put(node.node(), node.zone());
@@ -93,10 +93,10 @@ public final class Relay {
     }
 
     /** A run of a node has greeted this one. After a refusal, no relay speaks for that node. */
-    public void greeted(NodeId node, boolean isAdmitted) {
+    public void onHandshake(NodeId node, boolean isAdmitted) {
         PeerPath path = peers.get(node);
         if (path != null) {
-            path.greeted(isAdmitted);
+            path.onHandshake(isAdmitted);
         }
     }
 
@@ -125,9 +125,9 @@ public final class Relay {
             case RelayMessage.Probe probe -> answerProbe(from, null, probe);
             case RelayMessage.ProbeAnswer answer -> probeAnswered(from, null, answer);
             case RelayMessage.RelayTo(NodeId receiver, var content) ->
-                    passOn(from, receiver, content);
+                    forward(from, receiver, content);
             case RelayMessage.NotRelayed(var content) ->
-                    takeBack(from, MessageCodec.decode(content.unsafeArray()));
+                    onNotRelayed(from, MessageCodec.decode(content.unsafeArray()));
             case RelayMessage.RelayedFrom(NodeId sender, var content) -> {
                 return receiveRelayed(sender, from, decodeRelayed(sender, self, content));
             }
@@ -149,7 +149,7 @@ public final class Relay {
     }
 
     /** Bad content closes the sender's connection here, and not the relay's at the receiver. */
-    private void passOn(NodeId sender, NodeId receiver, Bytes content) {
+    private void forward(NodeId sender, NodeId receiver, Bytes content) {
         var _ = decodeRelayed(sender, receiver, content);
         send.accept(
                 areOtherNodes(sender, receiver)
@@ -163,24 +163,24 @@ public final class Relay {
     }
 
     /** Returns the path to a node if the relay's word about that node counts now; else null. */
-    private @Nullable PeerPath pathInDoubt(NodeId node, NodeId relay) {
+    private @Nullable PeerPath suspectPath(NodeId node, NodeId relay) {
         PeerPath path = areOtherNodes(node, relay) ? peers.get(node) : null;
-        return path != null && path.takesRelayed(tick) ? path : null;
+        return path != null && path.acceptsRelayed(tick) ? path : null;
     }
 
     /** Only routers act on a loss. The other roles repeat what stays unanswered. */
-    private void takeBack(NodeId relay, Envelope envelope) {
+    private void onNotRelayed(NodeId relay, Envelope envelope) {
         if (!envelope.from().node().equals(self)) {
             throw new MalformedEncodingException("a returned message is of another node");
         }
         if (envelope.from().role() == Address.Role.ROUTER
-                && pathInDoubt(envelope.to().node(), relay) != null) {
+                && suspectPath(envelope.to().node(), relay) != null) {
             callers.undelivered().accept(envelope);
         }
     }
 
     private @Nullable Envelope receiveRelayed(NodeId sender, NodeId relay, Envelope envelope) {
-        PeerPath path = pathInDoubt(sender, relay);
+        PeerPath path = suspectPath(sender, relay);
         if (path == null) {
             return null;
         }

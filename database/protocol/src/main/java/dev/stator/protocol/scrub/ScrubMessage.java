@@ -47,16 +47,16 @@ public sealed interface ScrubMessage {
      * the first to the last key by the rows of the source.
      */
     @Tag(value = 4, since = FeatureLevel.SCRUB)
-    record HealWanted(GroupId group, long lsn, NodeId source, List<Bytes> keys)
+    record RepairWanted(GroupId group, long lsn, NodeId source, List<Bytes> keys)
             implements ScrubMessage {
-        public HealWanted {
+        public RepairWanted {
             keys = List.copyOf(keys);
         }
     }
 
-    /** Answers {@link HealWanted}, once the new rows are durable or nothing more is tried. */
+    /** Answers {@link RepairWanted}, once the new rows are durable or nothing more is tried. */
     @Tag(value = 5, since = FeatureLevel.SCRUB)
-    record HealEnded(GroupId group, long lsn, boolean isHealed) implements ScrubMessage {}
+    record RepairEnded(GroupId group, long lsn, boolean isRepaired) implements ScrubMessage {}
 
     /**
      * What one copy has in a range.

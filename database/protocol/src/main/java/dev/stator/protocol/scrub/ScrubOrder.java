@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param files whether every node is to check its own files
  */
-public record ScrubOrder(List<Pass> passes, boolean files) {
+public record ScrubOrder(List<PassRequest> passes, boolean files) {
     public static final ScrubOrder NONE = new ScrubOrder(List.of(), false);
 
     public ScrubOrder {
@@ -16,5 +16,5 @@ public record ScrubOrder(List<Pass> passes, boolean files) {
     }
 
     /** Asks for a pass of a group with a higher number than {@code after}. */
-    public record Pass(GroupId group, long after) {}
+    public record PassRequest(GroupId group, long after) {}
 }

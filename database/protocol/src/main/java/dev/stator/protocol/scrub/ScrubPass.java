@@ -27,17 +27,17 @@ public record ScrubPass(
 
     private static final int ARCHIVE_SHIFT = 31;
 
-    private static final EnumCode<Archive> ARCHIVES =
+    private static final EnumCode<ArchiveCoverage> ARCHIVES =
             EnumCode.of(
                     List.of(
-                            Archive.NONE,
-                            Archive.COMPARED,
-                            Archive.AWAY,
-                            Archive.GAP,
-                            Archive.DAMAGED));
+                            ArchiveCoverage.NONE,
+                            ArchiveCoverage.COMPARED,
+                            ArchiveCoverage.AWAY,
+                            ArchiveCoverage.GAP,
+                            ArchiveCoverage.DAMAGED));
 
     /** The part that the archive has in a pass. */
-    public enum Archive {
+    public enum ArchiveCoverage {
         /** The partition is not archived. */
         NONE,
         /** It was compared in every range; in a running pass, it has not been left out. */
@@ -73,8 +73,9 @@ public record ScrubPass(
             List<NodeId> missed,
             int indexes,
             int missedIndexes,
-            Archive archive) {
-        public static final Coverage NONE = new Coverage(List.of(), List.of(), 0, 0, Archive.NONE);
+            ArchiveCoverage archive) {
+        public static final Coverage NONE =
+                new Coverage(List.of(), List.of(), 0, 0, ArchiveCoverage.NONE);
 
         /** Bounds each list of members, because a replica's state is small. */
         private static final int NAMED_MAX = 8;
@@ -88,7 +89,7 @@ public record ScrubPass(
         public boolean isComplete() {
             return missed.isEmpty()
                     && missedIndexes == 0
-                    && (archive == Archive.NONE || archive == Archive.COMPARED);
+                    && (archive == ArchiveCoverage.NONE || archive == ArchiveCoverage.COMPARED);
         }
 
         /** Returns the coverage after one more range. */
@@ -107,7 +108,7 @@ public record ScrubPass(
             return new Coverage(always, allMissed, indexes, missedIndexes, archive);
         }
 
-        public Coverage with(Archive part) {
+        public Coverage with(ArchiveCoverage part) {
             return new Coverage(copies, missed, indexes, missedIndexes, part);
         }
 
@@ -169,7 +170,7 @@ public record ScrubPass(
         List<NodeId> missed = Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode);
         int indexes = reader.readVarint32();
         long rest = reader.readVarint();
-        Archive archive =
+        ArchiveCoverage archive =
                 ARCHIVES.constantOf(Math.clamp(rest >>> ARCHIVE_SHIFT, 0, Byte.MAX_VALUE));
         return new Coverage(copies, missed, indexes, (int) rest & Integer.MAX_VALUE, archive);
     }

@@ -91,9 +91,16 @@ public record StoreBatch(
     }
 
     /** The same where the node is not to have the child: these ranges of it go. */
-    public StoreBatch withoutChild(List<RangeDelete> gone) {
+    public StoreBatch withoutChild(List<RangeDelete> childRanges) {
         return new StoreBatch(
-                groupId, appliedLsn, state, writes, gone, logged, Optional.empty(), entryBytes);
+                groupId,
+                appliedLsn,
+                state,
+                writes,
+                childRanges,
+                logged,
+                Optional.empty(),
+                entryBytes);
     }
 
     /** A batch with an empty state. */

@@ -13,16 +13,17 @@ public record StorePosition(long appliedLsn, byte[] state) {
     public static final StorePosition NONE = new StorePosition(0, new byte[0]);
 
     /** Of a replica whose content is void until a snapshot is whole. */
-    public static final StorePosition VOID = new StorePosition(0, new byte[] {(byte) 0xFF});
+    public static final StorePosition NO_STORE = new StorePosition(0, new byte[] {(byte) 0xFF});
 
-    /** The batch that makes a group's position {@link #VOID}. */
-    public static StoreBatch voiding(GroupId group) {
-        return new StoreBatch(group.value(), VOID.appliedLsn, VOID.state, List.of(), List.of());
+    /** The batch that makes a group's position {@link #NO_STORE}. */
+    public static StoreBatch markingNoStore(GroupId group) {
+        return new StoreBatch(
+                group.value(), NO_STORE.appliedLsn, NO_STORE.state, List.of(), List.of());
     }
 
     /** Whether the store lacks the replica's content, so that it needs a snapshot. */
-    public boolean isVoid() {
-        return state.length > 0 && state[0] == VOID.state[0];
+    public boolean isNoStore() {
+        return state.length > 0 && state[0] == NO_STORE.state[0];
     }
 
     @Override

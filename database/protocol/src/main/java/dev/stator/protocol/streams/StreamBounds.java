@@ -6,13 +6,13 @@ package dev.stator.protocol.streams;
  * @param label of the stream
  * @param sinceLsn entries above this one
  * @param untilLsn up to this one; {@link #OPEN} as long as the stream is enabled; may be {@link
- *     #UNTOLD} once the table is deleted
+ *     #UNKNOWN_END} once the table is deleted
  */
 public record StreamBounds(String label, long sinceLsn, long untilLsn) {
     public static final long OPEN = Long.MAX_VALUE;
 
     /** Of a stream that ended where its partition could not tell: all entries that there are. */
-    public static final long UNTOLD = OPEN - 1;
+    public static final long UNKNOWN_END = OPEN - 1;
 
     public boolean isOpen() {
         return untilLsn == OPEN;

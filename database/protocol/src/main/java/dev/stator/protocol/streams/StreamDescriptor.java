@@ -26,9 +26,9 @@ public record StreamDescriptor(
         TableDescriptor table,
         TableSettings.Stream stream,
         long createdAtMillis,
-        List<StreamShardLine> bounds) {
+        List<StreamShardSequence> bounds) {
     /** A partition, and its shards. */
-    public record Part(PartitionDescriptor partition, StreamShardLine shards) {}
+    public record Part(PartitionDescriptor partition, StreamShardSequence shards) {}
 
     public StreamDescriptor {
         bounds = List.copyOf(bounds);
@@ -75,7 +75,7 @@ public record StreamDescriptor(
                             .orElse(0));
         }
         return new StreamDescriptor(
-                table.outline().withPartitions(kept.stream().map(table.partitions()::get).toList()),
+                table.header().withPartitions(kept.stream().map(table.partitions()::get).toList()),
                 stream,
                 createdAtMillis,
                 kept.stream().map(bounds::get).toList());
@@ -124,7 +124,7 @@ public record StreamDescriptor(
     }
 
     /** Whether every partition has the one shard that it began with. */
-    public boolean isAsItBegan() {
-        return bounds.stream().allMatch(line -> line.isAsItBegan(createdAtMillis));
+    public boolean hasOnlyFirstShard() {
+        return bounds.stream().allMatch(sequence -> sequence.hasOnlyFirstShard(createdAtMillis));
     }
 }

@@ -39,7 +39,8 @@ public sealed interface TableChange {
      * @param indexes what is wanted of indexes, by their names
      */
     @Tag(value = 7, since = FeatureLevel.FIRST)
-    record Warmth(ProvisionedThroughput table, SequencedMap<String, ProvisionedThroughput> indexes)
+    record WarmCapacity(
+            ProvisionedThroughput table, SequencedMap<String, ProvisionedThroughput> indexes)
             implements TableChange {}
 
     /**

@@ -20,7 +20,7 @@ public record Consumption(
         Units reads,
         Units writes,
         Optional<Insights.Mode> insights,
-        List<Ranking> rankings) {
+        List<KeyRanking> rankings) {
     public Consumption {
         rankings = List.copyOf(rankings);
     }
@@ -67,8 +67,8 @@ public record Consumption(
      *
      * @param floor no other key has a higher count
      */
-    public record Ranking(Measure measure, double floor, List<HotKey> keys) {
-        public Ranking {
+    public record KeyRanking(Measure measure, double floor, List<HotKey> keys) {
+        public KeyRanking {
             keys = List.copyOf(keys);
         }
     }

@@ -7,7 +7,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message.PartitionAnswer;
@@ -41,7 +41,7 @@ class ClientCallsTest {
                     envelope -> answers.add(((PartitionAnswer) envelope.message()).response()));
     private long callIds;
 
-    private void add(Waiter waiter, PartitionRequest<?> request, int wireBytes, long atMillis) {
+    private void add(Tenant waiter, PartitionRequest<?> request, int wireBytes, long atMillis) {
         PartitionCall call = new PartitionCall(++callIds, new GroupId(7), request, waiter);
         calls.add(
                 new ClientCalls.Arrival(
@@ -53,7 +53,7 @@ class ClientCallsTest {
 
     private void add(long account, PartitionRequest<?> request, int count) {
         for (int i = 0; i < count; i++) {
-            add(new Waiter(account, 5_000), request, 0, 0);
+            add(new Tenant(account, 5_000), request, 0, 0);
         }
     }
 
@@ -65,7 +65,7 @@ class ClientCallsTest {
     }
 
     private void take(int timeLeftMillis, long waitedMillis, long nowMillis) {
-        add(new Waiter(0, timeLeftMillis), GET, 0, nowMillis - waitedMillis);
+        add(new Tenant(0, timeLeftMillis), GET, 0, nowMillis - waitedMillis);
         next(nowMillis);
     }
 
@@ -76,7 +76,7 @@ class ClientCallsTest {
     }
 
     private void answer(PartitionCall call, int sizeBytes) {
-        calls.leaving(
+        calls.onSend(
                 new Envelope(
                         NODE,
                         NODE,
@@ -86,7 +86,7 @@ class ClientCallsTest {
     }
 
     private long takenOf(long account) {
-        return taken.stream().filter(call -> call.waiter().account() == account).count();
+        return taken.stream().filter(call -> call.tenant().account() == account).count();
     }
 
     @Test
@@ -131,7 +131,7 @@ class ClientCallsTest {
 
     @Test
     void anAccountThatIsAloneButForProbesHasNoWindow() {
-        add(Waiter.accountOf("canary"), GET, 1);
+        add(Tenant.accountOf("canary"), GET, 1);
         add(1, DELETE, 10_000);
 
         beginAll();
@@ -192,7 +192,7 @@ class ClientCallsTest {
         for (; answered <= 100; answered++) {
             PartitionResponse empty =
                     new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
-            calls.leaving(
+            calls.onSend(
                     new Envelope(
                             NODE, NODE, new PartitionAnswer(taken.get(answered).callId(), empty)));
             beginAll();
@@ -204,31 +204,31 @@ class ClientCallsTest {
     @Test
     void largeAnswersMeasuredTimeAndJobsMakeCallsDearer() {
         long small = CallCost.of(GET, 0);
-        for (long account : new long[] {1, 2, 3, Waiter.JOBS}) {
+        for (long account : new long[] {1, 2, 3, Tenant.JOBS}) {
             add(account, GET, 2_000);
         }
 
         while (takenOf(1) < 800) {
             next(0);
-            long account = taken.getLast().waiter().account();
+            long account = taken.getLast().tenant().account();
             calls.took(account == 2 ? 3 * small : 0);
             answer(taken.getLast(), account == 3 ? 17_500 : 0);
         }
 
         assertThat(takenOf(2)).isBetween(199L, 201L);
         assertThat(takenOf(3)).isBetween(99L, 101L);
-        assertThat(takenOf(Waiter.JOBS)).isBetween(49L, 51L);
+        assertThat(takenOf(Tenant.JOBS)).isBetween(49L, 51L);
     }
 
     @Test
     void anAccountThatFillsTheQueueLeavesRoomForAnother() {
         for (int i = 0; i < 200; i++) {
-            add(new Waiter(1, 5_000), GET, 744, 0);
+            add(new Tenant(1, 5_000), GET, 744, 0);
         }
         assertThat(answers).hasSize(99).containsOnly(ClientCalls.TOO_BUSY);
 
         for (int i = 0; i < 5; i++) {
-            add(new Waiter(2, 5_000), GET, 744, 0);
+            add(new Tenant(2, 5_000), GET, 744, 0);
         }
         beginAll();
 

@@ -15,7 +15,7 @@ class OnDemandGrowthTest {
     private long capacity = 4_000;
 
     private long after(long rate, long now) {
-        growth.see(rate);
+        growth.observe(rate);
         capacity = growth.capacity(capacity, QUOTA, PERIOD, now);
         return capacity;
     }
@@ -51,7 +51,7 @@ class OnDemandGrowthTest {
             for (int now = 0; now < 1_000; now++) {
                 rate = Math.clamp(rate + random.nextLong(-400, 500), 0, present);
                 peaks.add(Math.max(peaks.getLast(), rate));
-                tested.see(rate);
+                tested.observe(rate);
                 long next = tested.capacity(present, QUOTA, 100, now);
                 long oldPeak = peaks.get(Math.max(0, now - 100));
                 assertThat(next)

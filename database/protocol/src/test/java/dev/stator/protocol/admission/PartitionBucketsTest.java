@@ -7,7 +7,7 @@ import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.protocol.admission.PartitionBuckets.Verdict;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.protocol.throttling.ThrottlingSetting;
@@ -21,7 +21,7 @@ class PartitionBucketsTest {
             new PartitionRequest.Get(PlacementKey.FIRST, true, Optional.empty());
     private static final PartitionRequest.ReadVersion OF_TRANSACTION =
             new PartitionRequest.ReadVersion(PlacementKey.FIRST, Optional.empty());
-    private static final Charge ONE = Charge.least(GET);
+    private static final ConsumedUnits ONE = ConsumedUnits.least(GET);
 
     private static Throttling caps(ThrottlingMode mode, long units) {
         return Throttling.of(
@@ -40,7 +40,8 @@ class PartitionBucketsTest {
             double served = 0;
             for (long now = 0; now <= 10_000 * MILLI; now += MILLI / 2) {
                 if (buckets.admit(throttling, GET, ONE, now) == Verdict.ADMIT) {
-                    Charge cost = Charge.ofRead(random.nextInt(40_000), ReadKind.STRONG);
+                    ConsumedUnits cost =
+                            ConsumedUnits.ofRead(random.nextInt(40_000), ReadKind.STRONG);
                     buckets.settle(ONE, cost, now);
                     served += cost.units();
                 }
@@ -78,7 +79,7 @@ class PartitionBucketsTest {
         Throttling slow = caps(ThrottlingMode.PROVISIONED, 1);
         PartitionBuckets buckets = new PartitionBuckets(slow.setting().partitionCaps(), 0);
         buckets.admit(slow, GET, ONE, 0);
-        buckets.settle(ONE, Charge.FREE, 0);
+        buckets.settle(ONE, ConsumedUnits.FREE, 0);
         assertThat(buckets.admit(slow, OF_TRANSACTION, ONE, 0)).isEqualTo(Verdict.ADMIT);
         assertThat(buckets.debtMillis(Access.READ, 0)).isZero();
 

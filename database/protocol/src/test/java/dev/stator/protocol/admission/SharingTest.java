@@ -23,9 +23,9 @@ class SharingTest {
         for (int round = 0; round < 50; round++) {
             FairQueue<Integer> queue = new FairQueue<>();
             int steady = 2 + random.nextInt(6);
-            List<FairQueue<Integer>.Flow> flows = new ArrayList<>();
+            List<FairQueue<Integer>.SubQueue> flows = new ArrayList<>();
             for (int i = 0; i < steady + 3; i++) {
-                flows.add(queue.newFlow(i, 1));
+                flows.add(queue.newSubQueue(i, 1));
                 flows.getLast().setReady(true);
             }
             int[] costs = random.ints(flows.size(), 1, costMax).toArray();
@@ -50,8 +50,8 @@ class SharingTest {
     @Test
     void aFlowSavesNothingUpWhileItIsIdle() {
         FairQueue<String> queue = new FairQueue<>();
-        FairQueue<String>.Flow early = queue.newFlow("early", 1);
-        FairQueue<String>.Flow late = queue.newFlow("late", 1);
+        FairQueue<String>.SubQueue early = queue.newSubQueue("early", 1);
+        FairQueue<String>.SubQueue late = queue.newSubQueue("late", 1);
         List<String> served = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             early.setReady(true);
@@ -65,7 +65,7 @@ class SharingTest {
 
     @Test
     void aSecondFloodLeavesRoomForASmallAccount() {
-        Shares shares = new Shares(800);
+        FairShares shares = new FairShares(800);
         long first = 0;
         while (shares.allow(first + 1, first + 1, 1)) {
             first++;
@@ -102,7 +102,7 @@ class SharingTest {
 
     /** Returns the part of a minute that steps of 10 ms get. */
     private static double partAt(double load) {
-        Pace pace = new Pace(20);
+        Pacer pace = new Pacer(20);
         long stepNanos = MILLISECONDS.toNanos(10);
         long nowNanos = 0;
         long workedNanos = 0;
@@ -126,10 +126,10 @@ class SharingTest {
 
     @Test
     void aPauseIsBoundedAndEndsWithTheLoad() {
-        Pace pace = new Pace(20);
+        Pacer pace = new Pacer(20);
         pace.spent(SECONDS.toNanos(100), 0);
 
-        assertThat(pace.pauseNanos(1, 0)).isCloseTo(Pace.PAUSE_NANOS_MAX, within(1L));
+        assertThat(pace.pauseNanos(1, 0)).isCloseTo(Pacer.PAUSE_NANOS_MAX, within(1L));
         assertThat(pace.pauseNanos(0, 1)).isZero();
     }
 }

@@ -2,7 +2,7 @@ package dev.stator.protocol.admission;
 
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.admission.Allowance.Subject;
+import dev.stator.protocol.admission.LocalBucket.Spec;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.ThrottlingMessage.Peak;
@@ -10,7 +10,7 @@ import dev.stator.protocol.messages.ThrottlingMessage.PeaksSeen;
 import dev.stator.protocol.messages.TokenMessage.AskTokens;
 import dev.stator.protocol.messages.TokenMessage.BucketId;
 import dev.stator.protocol.messages.TokenMessage.GrantTokens;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.protocol.tables.SampleTables;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -53,8 +53,8 @@ final class TokenWorld {
     int asks;
     double toldUnits;
 
-    private final Agenda agenda = new Agenda();
-    private final Allowances[] routers;
+    private final TaskQueue agenda = new TaskQueue();
+    private final LocalBuckets[] routers;
     private final Map<NodeId, Gac> gacs = new TreeMap<>();
 
     TokenWorld(long seed, int routerCount, RateLimit limit) {
@@ -62,7 +62,7 @@ final class TokenWorld {
         this.limit = limit;
         // Clocks may begin anywhere.
         agenda.begin(random.nextLong() / MILLI / 2 * MILLI);
-        routers = new Allowances[routerCount];
+        routers = new LocalBuckets[routerCount];
         weights = new double[routerCount];
         Arrays.fill(weights, 1);
         for (int i = 0; i < routerCount; i++) {
@@ -73,9 +73,9 @@ final class TokenWorld {
 
     void restartRouter(int router) {
         Address self = new Address(SampleTables.NODE_A, Address.Role.ROUTER, router);
-        Allowances[] run = new Allowances[1];
+        LocalBuckets[] run = new LocalBuckets[1];
         run[0] =
-                new Allowances(
+                new LocalBuckets(
                         self,
                         agenda,
                         envelope -> {
@@ -87,7 +87,7 @@ final class TokenWorld {
                         _ -> {},
                         random.nextLong());
         routers[router] = run[0];
-        run[0].become(SampleTables.NODES);
+        run[0].setNodes(SampleTables.NODES);
     }
 
     void restartGac(NodeId node) {
@@ -161,15 +161,15 @@ final class TokenWorld {
     }
 
     private void request(int router) {
-        Allowance allowance = routers[router].of(new Subject(TABLE, BUCKET, limit), ageMillis);
+        LocalBucket allowance = routers[router].of(new Spec(TABLE, BUCKET, limit), ageMillis);
         allowance.offer(1, now());
         if (isCrowded) {
-            allowance.crowded(now());
+            allowance.onOverload(now());
         }
         examine(allowance, now());
     }
 
-    private void examine(Allowance allowance, long sinceNanos) {
+    private void examine(LocalBucket allowance, long sinceNanos) {
         longestWaitMillis = Math.max(longestWaitMillis, (now() - sinceNanos) / MILLI);
         switch (allowance.examine(now())) {
             case ADMIT -> {

@@ -3,7 +3,7 @@ package dev.stator.protocol.alarms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.error.ThrottlingReason.Access;
-import dev.stator.protocol.availability.Counts;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class BurnRatesTest {
     private long second = 1_800_000_000;
 
     private void add(Subject subject, Access access, long requests, long failed) {
-        Counts counts = new Counts();
+        RequestCounts counts = new RequestCounts();
         counts.of(access).add(requests, failed, 0, 1);
         rates.add(subject, counts, second);
     }

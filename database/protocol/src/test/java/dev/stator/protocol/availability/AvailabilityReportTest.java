@@ -1,10 +1,10 @@
 package dev.stator.protocol.availability;
 
-import static dev.stator.protocol.availability.Silence.Cause.ABSENT;
-import static dev.stator.protocol.availability.Silence.Cause.DIED;
-import static dev.stator.protocol.availability.Silence.Cause.FROZEN;
-import static dev.stator.protocol.availability.Silence.Cause.UNHEARD;
-import static dev.stator.protocol.availability.Silence.Cause.UNMEASURED;
+import static dev.stator.protocol.availability.Outage.Cause.ABSENT;
+import static dev.stator.protocol.availability.Outage.Cause.DIED;
+import static dev.stator.protocol.availability.Outage.Cause.FROZEN;
+import static dev.stator.protocol.availability.Outage.Cause.UNHEARD;
+import static dev.stator.protocol.availability.Outage.Cause.UNMEASURED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -20,18 +20,18 @@ class AvailabilityReportTest {
 
     private final AvailabilityReport report = new AvailabilityReport(QUERY, 800_000);
 
-    private static NodeHistory node(String name, Silence... silences) {
+    private static NodeHistory node(String name, Outage... silences) {
         NodeHistory history = new NodeHistory(QUERY, name);
         List.of(silences).forEach(history::add);
         return history;
     }
 
-    private static Silence silence(long fromSecond, long toSecond, Silence.Cause cause) {
-        return new Silence(fromSecond * 1_000, toSecond * 1_000, cause);
+    private static Outage silence(long fromSecond, long toSecond, Outage.Cause cause) {
+        return new Outage(fromSecond * 1_000, toSecond * 1_000, cause);
     }
 
-    private static Times.Range seconds(long from, long to) {
-        return new Times.Range(from * 1_000, to * 1_000);
+    private static TimeRanges.Range seconds(long from, long to) {
+        return new TimeRanges.Range(from * 1_000, to * 1_000);
     }
 
     private static void write(NodeHistory node, long second, String table, long all, long failed) {
@@ -67,8 +67,8 @@ class AvailabilityReportTest {
         report.add(true, node("added", silence(0, 500, ABSENT)).encode());
         report.add(false, node("storage", silence(600, 700, DIED)).encode());
 
-        assertThat(report.silent().ranges()).containsExactly(seconds(150, 200));
-        assertThat(report.partlySilent().ranges())
+        assertThat(report.totalOutages().ranges()).containsExactly(seconds(150, 200));
+        assertThat(report.partialOutages().ranges())
                 .containsExactly(seconds(100, 250), seconds(300, 310));
         assertThat(report.measuredMillis()).isEqualTo(800_000);
     }
@@ -76,15 +76,15 @@ class AvailabilityReportTest {
     @Test
     void aNodeThatDoesNotAnswerIsSilentSinceItWasHeardAndHidesNoCommonOutage() {
         NodeHistory alpha = node("alpha", silence(0, 50, ABSENT), silence(100, 200, DIED));
-        alpha.hasNotHeard("gamma", 400_000);
+        alpha.addUnreachable("gamma", 400_000);
         NodeHistory beta = node("beta", silence(0, 60, ABSENT), silence(120, 500, DIED));
-        beta.hasNotHeard("gamma", 500_000);
+        beta.addUnreachable("gamma", 500_000);
         report.add(true, alpha.encode());
         report.add(true, beta.encode());
-        report.addMissing("gamma", true, Answer.NO_ANSWER);
+        report.addMissing("gamma", true, QueryOutcome.NO_ANSWER);
 
-        assertThat(report.nodes().getLast().silences()).containsExactly(silence(400, 800, UNHEARD));
-        assertThat(report.silent().ranges()).containsExactly(seconds(120, 200));
+        assertThat(report.nodes().getLast().outages()).containsExactly(silence(400, 800, UNHEARD));
+        assertThat(report.totalOutages().ranges()).containsExactly(seconds(120, 200));
         assertThat(report.measuredMillis()).isEqualTo(750_000);
     }
 
@@ -93,10 +93,10 @@ class AvailabilityReportTest {
         report.add(true, node("alpha", silence(100, 200, DIED)).encode());
         report.add(
                 true, node("beta", silence(0, 150, UNMEASURED), silence(150, 170, DIED)).encode());
-        assertThat(report.silent().ranges()).containsExactly(seconds(150, 170));
+        assertThat(report.totalOutages().ranges()).containsExactly(seconds(150, 170));
 
-        report.addMissing("gamma", true, Answer.OLDER);
-        assertThat(report.silent().ranges()).isEmpty();
+        report.addMissing("gamma", true, QueryOutcome.OLDER);
+        assertThat(report.totalOutages().ranges()).isEmpty();
     }
 
     @Test
@@ -128,30 +128,30 @@ class AvailabilityReportTest {
     void anAnswerIsEncodedAsItEverWas() {
         NodeHistory history = node("a", silence(1, 2, FROZEN));
         write(history, 310, "t", 300, 2);
-        history.hasNotHeard("b", 5);
+        history.addUnreachable("b", 5);
         assertThat(HexFormat.of().formatHex(history.encode().unsafeArray()))
                 .isEqualTo(
                         "0161000001010018ac0200020001010131017400"
                                 + "18ac0200020001e807d00f0201016205");
     }
 
-    private void store(String zone, Silence... silences) {
+    private void store(String zone, Outage... silences) {
         report.add(true, node(zone + report.nodes().size(), silences).encode());
         report.storesIn(zone);
     }
 
-    private static Silence leaderless(long fromSecond, long toSecond, int percent) {
-        return new Silence(
-                fromSecond * 1_000, toSecond * 1_000, Silence.Cause.LEADERLESS, percent * 10_000);
+    private static Outage leaderless(long fromSecond, long toSecond, int percent) {
+        return new Outage(
+                fromSecond * 1_000, toSecond * 1_000, Outage.Cause.LEADERLESS, percent * 10_000);
     }
 
     @Test
     void aLostQuorumCountsInFullAndLostLeadersByTheirShare() {
-        store("a", leaderless(100, 110, 30), silence(200, 250, Silence.Cause.NOT_READY));
+        store("a", leaderless(100, 110, 30), silence(200, 250, Outage.Cause.NOT_READY));
         store("b", leaderless(100, 120, 40), silence(200, 250, DIED));
         store("c", silence(100, 300, DIED), leaderless(300, 400, 90));
 
-        assertThat(report.silent().ranges()).containsExactly(seconds(200, 250));
+        assertThat(report.totalOutages().ranges()).containsExactly(seconds(200, 250));
         assertThat(report.outage().millisWithin(0, Long.MAX_VALUE)).isEqualTo(53_000);
         assertThat(report.outage().millisWithin(105_000, 201_000)).isEqualTo(2_500);
         assertThat(report.measuredMillis()).isEqualTo(800_000);
@@ -164,7 +164,7 @@ class AvailabilityReportTest {
         store("b");
         store("c", leaderless(100, 200, 50));
         store("c");
-        report.addMissing("dead", true, Answer.NO_ANSWER);
+        report.addMissing("dead", true, QueryOutcome.NO_ANSWER);
         report.storesIn("b");
 
         assertThat(report.outage().millisWithin(0, Long.MAX_VALUE)).isEqualTo(25_000);
@@ -172,8 +172,7 @@ class AvailabilityReportTest {
 
     @Test
     void theCausesOfLevel10AreEncodedAsTheyEverWere() {
-        NodeHistory history =
-                node("a", silence(1, 2, Silence.Cause.NOT_READY), leaderless(1, 2, 1));
+        NodeHistory history = node("a", silence(1, 2, Outage.Cause.NOT_READY), leaderless(1, 2, 1));
         assertThat(HexFormat.of().formatHex(history.encode().unsafeArray()))
                 .isEqualTo("01610000000002e807d00f06e807d00f07904e00");
     }

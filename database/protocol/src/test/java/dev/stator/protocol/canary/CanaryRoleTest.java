@@ -3,7 +3,7 @@ package dev.stator.protocol.canary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.protocol.messages.CanaryMessage;
-import dev.stator.protocol.messages.CanaryMessage.Entrance;
+import dev.stator.protocol.messages.CanaryMessage.CanaryEndpoint;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
@@ -47,8 +47,8 @@ class CanaryRoleTest {
         roles[node] =
                 new CanaryRole(
                         NODES.get(node).node(), ++runs, CanaryTiming.DEFAULT, this::send, now);
-        roles[node].know(NODES, now);
-        roles[node].open(new Entrance("node " + node, "secret " + runs), true);
+        roles[node].setNodes(NODES, now);
+        roles[node].open(new CanaryEndpoint("node " + node, "secret " + runs), true);
     }
 
     private void send(Envelope envelope) {
@@ -80,10 +80,11 @@ class CanaryRoleTest {
     private void step(int node) {
         roles[node].onTick(now);
         if (now % (5 * SECOND) == 0) {
-            for (CanaryRole.Target target : roles[node].targets(now)) {
+            for (CanaryRole.ProbeTarget target : roles[node].targets(now)) {
                 int to = (int) target.node().node().low();
                 boolean failed = silent.contains(to) || fails.test(node, to);
-                roles[node].onProbe(target.node().node(), new Probe(now, now, failed ? "no" : ""));
+                roles[node].onProbe(
+                        target.node().node(), new CanaryProbe(now, now, failed ? "no" : ""));
             }
         }
     }

@@ -12,7 +12,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.replication.GroupId;
@@ -99,12 +99,12 @@ class CommandCodecTest {
         assertForm(
                 new Command.Prepared(
                         OTHER_KEY,
-                        new TransactionMark(id, "id/1", 7),
+                        new TransactionIntent(id, "id/1", 7),
                         Optional.of(new Change.Delete(OTHER_KEY, 7))),
                 ("01" + "07" + "02caff" + ids + "04" + "69642f31" + "0000000000000007")
                         + ("01" + "02" + "02caff" + "0000000000000007"));
         assertForm(
-                new Command.Prepared(KEY, new TransactionMark(id, "", 7), Optional.empty()),
+                new Command.Prepared(KEY, new TransactionIntent(id, "", 7), Optional.empty()),
                 "01" + "07" + "02cafe" + ids + "00" + "0000000000000007" + "00");
         assertForm(
                 new Command.TransactionFinished(
@@ -119,10 +119,10 @@ class CommandCodecTest {
     void timesAtWhichItemsExpireWaitForRoomOnTheDisk() {
         Command.Expiry expiry = new Command.Expiry(7, KEY);
         Command search = new Command.ExpiriesChanged(List.of(expiry), List.of(), Optional.empty());
-        assertThat(CommandCodec.needsRoom(CommandCodec.encode(search))).isTrue();
-        assertThat(CommandCodec.needsRoom(CommandCodec.encode(command()))).isTrue();
-        Command trim = new Command.RecordsTrimmed(1, 1);
-        assertThat(CommandCodec.needsRoom(CommandCodec.encode(trim))).isFalse();
+        assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(search))).isTrue();
+        assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(command()))).isTrue();
+        Command trim = new Command.RecordsTruncated(1, 1);
+        assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(trim))).isFalse();
     }
 
     @Test

@@ -43,8 +43,9 @@ class PartitionStateTest {
 
     @Test
     void aGroupWithRecordsIsWrittenInTheNewerVersion() {
-        PartitionState.Records records =
-                new PartitionState.Records(true, 300, 7, 200, PartitionState.Records.ALL_IN_ROWS);
+        PartitionState.ChangeRecords records =
+                new PartitionState.ChangeRecords(
+                        true, 300, 7, 200, PartitionState.ChangeRecords.ALL_IN_ROWS);
         PartitionState state =
                 new PartitionState(
                         STATE.appliedBallot(),
@@ -71,7 +72,7 @@ class PartitionStateTest {
                 new PartitionState(
                         STATE.appliedBallot(),
                         STATE.maxDeleteMicros(),
-                        new PartitionState.Records(true, 300, 7, 200, 9),
+                        new PartitionState.ChangeRecords(true, 300, 7, 200, 9),
                         Optional.empty(),
                         SplitHistory.NONE);
         assertThat(state.encode()).startsWith(5).endsWith(9);
@@ -124,7 +125,7 @@ class PartitionStateTest {
                 new PartitionState(
                         Ballot.NONE,
                         0,
-                        PartitionState.Records.NONE,
+                        PartitionState.ChangeRecords.NONE,
                         Optional.empty(),
                         SplitHistory.NONE,
                         scrub,
@@ -142,7 +143,7 @@ class PartitionStateTest {
                 new PartitionState(
                         Ballot.NONE,
                         0,
-                        PartitionState.Records.NONE,
+                        PartitionState.ChangeRecords.NONE,
                         Optional.empty(),
                         SplitHistory.NONE,
                         ScrubState.NONE,

@@ -68,10 +68,10 @@ class VersionFormatsTest {
                         EncodedCommand.of(new byte[] {1, 1, 0}),
                         Optional.empty(),
                         Command.ExpiryMove.NONE,
-                        Optional.of(new Command.Stamp(DELETE, 3, true)));
+                        Optional.of(new Command.VersionStamp(DELETE, 3, true)));
         var schema = TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S)));
         var catalog =
-                new TableCatalog(
+                new TableMetadata(
                         4, TableDefinition.of(schema), new LinkedHashMap<>(), Optional.empty());
         String ofCatalog = hex(CommandCodec.encode(new Command.TableDefined(catalog))).substring(4);
 

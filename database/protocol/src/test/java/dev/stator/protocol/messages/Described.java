@@ -6,8 +6,8 @@ import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.NodeCall;
-import dev.stator.model.admin.WatchCall;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.PolicyRevisions;
@@ -16,11 +16,11 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSchema;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminRequest.ForwardedRead;
-import dev.stator.protocol.admin.AdminRequest.ForwardedToWatch;
+import dev.stator.protocol.admin.AdminRequest.ForwardedToMonitor;
 import dev.stator.protocol.admin.AdminRequest.ForwardedWrite;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.nodes.NodeRoles;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.tables.TableChange;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class Described {
     private static final Set<Class<?>> NOT_LOOKED_INTO =
             Set.of(
-                    ArchivedMoments.class,
+                    RestorableSpans.class,
                     StoreValue.class,
                     TableDescriptor.class,
                     TableSchema.class,
@@ -93,19 +93,19 @@ public final class Described {
                             "accountId=account",
                             "table",
                             "seconds"),
-                    request(ForwardedToWatch.class, WatchCall.ListAlarms.class),
+                    request(ForwardedToMonitor.class, MonitorCall.ListAlarms.class),
                     request(
-                            ForwardedToWatch.class,
-                            WatchCall.DescribeDiagnostics.class,
+                            ForwardedToMonitor.class,
+                            MonitorCall.DescribeDiagnostics.class,
                             "node=nodeName"),
                     request(
-                            ForwardedToWatch.class,
-                            WatchCall.DescribeNodeMetrics.class,
+                            ForwardedToMonitor.class,
+                            MonitorCall.DescribeNodeMetrics.class,
                             "node=nodeName",
                             "seconds"),
                     request(
-                            ForwardedToWatch.class,
-                            WatchCall.DescribeTableMetrics.class,
+                            ForwardedToMonitor.class,
+                            MonitorCall.DescribeTableMetrics.class,
                             "accountId=account",
                             "tableName=table",
                             "seconds"),
@@ -121,7 +121,7 @@ public final class Described {
                             "atMillis",
                             "text=event"),
                     part(
-                            WatchCall.RunningProcess.class,
+                            MonitorCall.RunningProcess.class,
                             "ProcessReport",
                             "http=httpAddress",
                             "version",
@@ -165,7 +165,7 @@ public final class Described {
             case Item item -> "Item(attributes=" + text(item.attributes()) + ")";
             case AttributeValue attribute -> attribute.typeName() + ":" + record(attribute);
             case AdminRequest.Forwarded outer when hides(outer, outer.call()) -> text(outer.call());
-            case ForwardedToWatch outer when hides(outer, outer.call()) -> text(outer.call());
+            case ForwardedToMonitor outer when hides(outer, outer.call()) -> text(outer.call());
             case AdminResponse.Answered outer when hides(outer, outer.answer()) ->
                     text(outer.answer());
             case Record record -> record(record);
@@ -240,10 +240,10 @@ public final class Described {
     /** Whether a part of a node is as it was before messages had that part. */
     private static boolean isUnsaid(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
-                || Waiter.NONE.equals(value)
-                || GlobalTable.Former.NONE.equals(value)
+                || Tenant.NONE.equals(value)
+                || GlobalTable.FormerReplicas.NONE.equals(value)
                 || PolicyRevisions.NONE.equals(value)
-                || ArchivedMoments.NONE.equals(value)
+                || RestorableSpans.NONE.equals(value)
                 || (List.of("recovery", "restore", "restored", "global").contains(name)
                         && value == null)
                 || (name.equals("rack") && "".equals(value))
@@ -325,7 +325,7 @@ public final class Described {
             List.of(type.getPermittedSubclasses())
                     .forEach(permitted -> addKinds(permitted, kinds, seen));
         } else if (type.isRecord()) {
-            if (type != ForwardedToWatch.class) { // It never has bytes of its own.
+            if (type != ForwardedToMonitor.class) { // It never has bytes of its own.
                 kinds.add(name(type) + "(");
             }
             for (RecordComponent component : type.getRecordComponents()) {

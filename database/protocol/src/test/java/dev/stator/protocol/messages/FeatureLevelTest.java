@@ -89,7 +89,7 @@ class FeatureLevelTest {
             return FeatureLevel.LARGE_ARCHIVES;
         }
         if (text.contains("Content.LACKS_RECORDS")) {
-            return FeatureLevel.HEALED_STREAMS;
+            return FeatureLevel.STREAM_REPAIRS;
         }
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
@@ -100,9 +100,9 @@ class FeatureLevelTest {
         if (Stream.of("Finding.Kind.COPY", "Finding.Kind.STORE_UNFIT").anyMatch(text::contains)) {
             return FeatureLevel.MANIFESTS_2;
         }
-        if (message instanceof AdminCall(var _, AdminRequest.StartTransfer start)
-                && start.spec().path().hasSpareSlashes()) {
-            return FeatureLevel.TRANSFERS_AS_SENT;
+        if (message instanceof AdminCall(var _, AdminRequest.StartImportExport start)
+                && start.spec().path().hasExtraSlashes()) {
+            return FeatureLevel.IMPORTS_AS_SENT;
         }
         if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
             return FeatureLevel.DEADLINES;
@@ -162,7 +162,7 @@ class FeatureLevelTest {
     @Test
     void otherMessagesAreHeldBackOnlyFromOlderReceivers() {
         Message unfilled =
-                new Message.Replication(GroupId.SYSTEM, new GroupMessage.Unfilled(Ballot.NONE));
+                new Message.Replication(GroupId.SYSTEM, new GroupMessage.StoreEmpty(Ballot.NONE));
 
         assertThat(Compatibility.isHeldBack(unfilled, 9, 1)).isTrue();
         assertThat(Compatibility.isHeldBack(unfilled, 1, 9)).isFalse();

@@ -7,8 +7,8 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.error.ApiError;
 import dev.stator.protocol.encoding.FrameChecksum;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LinkCodecTest {
     private static final Path FILE =
             Path.of("src/test/resources/dev/stator/protocol/messages/golden-link.txt");
-    private static final PeerCall.Target TARGET = new PeerCall.Target("1", "orders", "a", "b");
-    private static final PeerCall<?> CALL = new PeerCall.DescribeReplica(TARGET);
+    private static final RemoteCall.Target TARGET = new RemoteCall.Target("1", "orders", "a", "b");
+    private static final RemoteCall<?> CALL = new RemoteCall.DescribeReplica(TARGET);
     private static final int SEEDS = 100;
 
-    private static Object outcome(PeerCall<?> call, byte[] answer) {
+    private static Object outcome(RemoteCall<?> call, byte[] answer) {
         List<Object> outcomes = new ArrayList<>();
         LinkCodec.deliver(call, answer, outcomes::add, outcomes::add);
         assertThat(outcomes).hasSize(1);
@@ -54,9 +54,9 @@ class LinkCodecTest {
     private static String hexOf(Object value) {
         return HexFormat.of()
                 .formatHex(
-                        value instanceof PeerCall<?> call
+                        value instanceof RemoteCall<?> call
                                 ? LinkCodec.encode(call)
-                                : LinkCodec.encode((PeerAnswer) value));
+                                : LinkCodec.encode((RemoteAnswer) value));
     }
 
     private static byte[] framed(int... content) {
@@ -75,7 +75,8 @@ class LinkCodecTest {
             Object read =
                     lines.get(i).startsWith("PeerCall.")
                             ? LinkCodec.decodeCall(bytes)
-                            : DerivedCodec.readPeerAnswer(new BinaryReader(bytes, 2, bytes.length));
+                            : DerivedCodec.readRemoteAnswer(
+                                    new BinaryReader(bytes, 2, bytes.length));
 
             assertThat(Described.text(read)).as("line %d", i + 1).isEqualTo(lines.get(i));
             assertThat(hexOf(read)).as("line %d", i + 2).isEqualTo(lines.get(i + 1));
@@ -84,7 +85,7 @@ class LinkCodecTest {
 
     /** The kinds that messages between nodes have too are held by their golden bytes. */
     @ParameterizedTest
-    @ValueSource(classes = {PeerCall.class, PeerAnswer.class})
+    @ValueSource(classes = {RemoteCall.class, RemoteAnswer.class})
     void everyKindHasAnExample(Class<?> type) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(FILE));
         Set<String> kinds = new LinkedHashSet<>(Described.kinds(type));
@@ -147,7 +148,7 @@ class LinkCodecTest {
 
     @Test
     void anAnswerOfAnotherKindOfCallIsAnError() {
-        assertThat(outcome(CALL, LinkCodec.encode(new PeerAnswer.Applied(1))))
+        assertThat(outcome(CALL, LinkCodec.encode(new RemoteAnswer.Applied(1))))
                 .isInstanceOf(ApiError.ServiceUnavailable.class);
     }
 }

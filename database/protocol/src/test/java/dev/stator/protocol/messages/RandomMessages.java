@@ -20,7 +20,7 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.Throughput;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.items.ItemChange;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
@@ -32,8 +32,8 @@ import dev.stator.protocol.store.StoreRange;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.protocol.streams.StreamDescriptor;
-import dev.stator.protocol.streams.StreamShardLine;
 import dev.stator.protocol.streams.StreamShardName;
+import dev.stator.protocol.streams.StreamShardSequence;
 import dev.stator.protocol.tables.SampleTables;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
@@ -175,7 +175,7 @@ public final class RandomMessages {
             case "TableDescriptor" -> table();
             case "TableSchema" -> table().schema();
             case "StreamDescriptor" -> stream();
-            case "ArchivedMoments" -> ArchivedMoments.NONE; // It is not sent.
+            case "ArchivedMoments" -> RestorableSpans.NONE; // It is not sent.
             case "Global" -> // Neither its placement nor a vector schema is sent.
                     new SecondaryIndex.Global(
                             text(),
@@ -255,7 +255,7 @@ public final class RandomMessages {
     private StreamDescriptor stream() {
         TableDescriptor table = table();
         long createdAtMillis = random.nextLong();
-        List<StreamShardLine> bounds = new ArrayList<>();
+        List<StreamShardSequence> bounds = new ArrayList<>();
         for (int i = 0; i < table.partitions().size(); i++) {
             bounds.add(shards(createdAtMillis));
         }
@@ -267,19 +267,21 @@ public final class RandomMessages {
     }
 
     /** Often only the one that the stream began with. */
-    private StreamShardLine shards(long createdAtMillis) {
-        StreamShardLine first =
-                StreamShardLine.first((StreamBounds) value(StreamBounds.class), createdAtMillis);
+    private StreamShardSequence shards(long createdAtMillis) {
+        StreamShardSequence first =
+                StreamShardSequence.first(
+                        (StreamBounds) value(StreamBounds.class), createdAtMillis);
         if (random.nextBoolean()) {
             return first;
         }
-        List<StreamShardLine.Opening> openings = new ArrayList<>(first.openings());
-        openings.addAll(many(() -> (StreamShardLine.Opening) value(StreamShardLine.Opening.class)));
+        List<StreamShardSequence.Opening> openings = new ArrayList<>(first.openings());
+        openings.addAll(
+                many(() -> (StreamShardSequence.Opening) value(StreamShardSequence.Opening.class)));
         Optional<StreamShardName> origin =
                 random.nextBoolean()
                         ? Optional.of((StreamShardName) value(StreamShardName.class))
                         : Optional.empty();
-        return new StreamShardLine(origin, openings, first.untilLsn());
+        return new StreamShardSequence(origin, openings, first.untilLsn());
     }
 
     private GroupRanges.Range groups() {

@@ -42,7 +42,7 @@ class NodeRolesTest {
                 new NodeList(
                         7,
                         List.of(
-                                SampleTables.NODES.get(0).as(LOG).leaving(true),
+                                SampleTables.NODES.get(0).as(LOG).withDraining(true),
                                 SampleTables.NODES.get(1),
                                 SampleTables.NODES.get(2).as(ROUTER)));
         assertThat(NodeList.decode(nodes.encode())).isEqualTo(nodes);

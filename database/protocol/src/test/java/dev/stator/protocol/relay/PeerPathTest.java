@@ -30,7 +30,7 @@ class PeerPathTest {
     void aSlowLinkIsAvoidedUntilItAnswersInTime() {
         answerAfter(SLOW_TICKS, 0);
         assertThat(path.relay()).isEqualTo(RELAY);
-        assertThat(path.takesRelayed(tick)).isTrue();
+        assertThat(path.acceptsRelayed(tick)).isTrue();
 
         answerAfter(SLOW_TICKS - 1, 0);
         assertThat(path.isDirect()).isTrue();

@@ -51,7 +51,7 @@ class RelayTest {
             new Envelope(
                     Address.storage(A),
                     Address.storage(C),
-                    new Message.Replication(GroupId.SYSTEM, new GroupMessage.Inquiry(Ballot.NONE)));
+                    new Message.Replication(GroupId.SYSTEM, new GroupMessage.PreVote(Ballot.NONE)));
     private static final Message HEARTBEAT_ANSWER =
             new Message.BetweenNodes(new NodeMessage.HeartbeatAnswer(1, 1, 1, 1, true, List.of()));
 
@@ -69,7 +69,7 @@ class RelayTest {
     RelayTest() {
         for (ClusterNode node : NODES) {
             Relay relay = new Relay(node.node(), underWay::add, callersAt(node.node()));
-            relay.become(NODES);
+            relay.setNodes(NODES);
             relays.put(node.node(), relay);
         }
         run(2);
@@ -216,19 +216,19 @@ class RelayTest {
             assertThat(at(C).receive(relayedFrom(sender, call))).as("from %s", sender).isNull();
         }
 
-        at(C).become(NODES.stream().filter(node -> !node.node().equals(B)).toList());
+        at(C).setNodes(NODES.stream().filter(node -> !node.node().equals(B)).toList());
         assertThat(at(C).receive(relayedFrom(A, CALL))).as("through a removed node").isNull();
     }
 
     @Test
     void aRefusedRunFindsNoRelay() {
-        at(C).greeted(A, false);
+        at(C).onHandshake(A, false);
         cutFor(20, A, C);
 
         assertThat(paths().refuses(CALL)).isTrue();
         assertThat(at(C).receive(relayedFrom(A, CALL))).isNull();
 
-        at(C).greeted(A, true);
+        at(C).onHandshake(A, true);
         run(PeerPath.FAILED_TICKS);
         assertThat(paths().isRelayed(C)).isTrue();
     }
@@ -247,7 +247,7 @@ class RelayTest {
 
     @Test
     void aCallForANodeThatTheRelayDoesNotKnowReturnsUnlessItsLinkWorks() {
-        at(B).become(NODES.subList(0, 3));
+        at(B).setNodes(NODES.subList(0, 3));
         underWay.add(Paths.through(B, CALL));
         carry();
         assertThat(undelivered).containsExactly(CALL);
@@ -280,7 +280,7 @@ class RelayTest {
     void aNodeThatStartsBesideABrokenLinkSendsNoCallOverIt() {
         cut.add(List.of(C, A));
         relays.put(A, new Relay(A, underWay::add, callersAt(A)));
-        at(A).become(NODES);
+        at(A).setNodes(NODES);
         at(A).tick(level);
         assertThat(paths().refuses(CALL)).isTrue();
 
@@ -365,7 +365,7 @@ class RelayTest {
     void nothingRelayedIsTakenOrPassedOnBelowTheLevel() {
         for (NodeId node : List.of(B, C)) {
             Relay relay = new Relay(node, underWay::add, callersAt(node));
-            relay.become(NODES);
+            relay.setNodes(NODES);
             relay.tick(FeatureLevel.RELAYS - 1);
             assertThat(relay.receive(node.equals(B) ? relayTo(A, CALL) : relayedFrom(A, CALL)))
                     .isNull();

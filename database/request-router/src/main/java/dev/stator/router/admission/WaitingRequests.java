@@ -215,7 +215,7 @@ public final class WaitingRequests<T> {
     }
 
     private final class Account {
-        final FairQueue<Account>.Flow flow = queue.newFlow(this, 1);
+        final FairQueue<Account>.SubQueue flow = queue.newSubQueue(this, 1);
         final Map<RequestKind, Lane> lanes = new LinkedHashMap<>();
 
         /** The lanes that can begin a request, in the order of their turns. */

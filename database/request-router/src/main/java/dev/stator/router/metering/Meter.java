@@ -12,7 +12,7 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.Throughput;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.IndexUnits;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
@@ -111,7 +111,8 @@ public final class Meter {
     }
 
     /** Counts a call that was served, and the units of the global indexes that it changes. */
-    public void consumed(TableDescriptor table, TableId owner, PlacementKey key, Charge charge) {
+    public void consumed(
+            TableDescriptor table, TableId owner, PlacementKey key, ConsumedUnits charge) {
         if (charge.isFree()) {
             return;
         }
@@ -173,10 +174,14 @@ public final class Meter {
      * Counts a call that a limit of the owner has refused. A write that an index holds back counts
      * for no key, as in the service.
      *
-     * @param least see {@link Charge#least}
+     * @param least see {@link ConsumedUnits#least}
      */
     public void throttled(
-            TableDescriptor table, TableId owner, PlacementKey key, Charge least, Limit limit) {
+            TableDescriptor table,
+            TableId owner,
+            PlacementKey key,
+            ConsumedUnits least,
+            Limit limit) {
         Line line = line(table, owner);
         line.reading.units().throttle(least.access(), limit, least.units());
         if (line.mode() != null

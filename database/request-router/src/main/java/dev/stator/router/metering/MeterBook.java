@@ -1,6 +1,6 @@
 package dev.stator.router.metering;
 
-import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
@@ -158,7 +158,7 @@ public final class MeterBook {
     }
 
     /** Returns the consumed units and the throttle events of a table and its global indexes. */
-    public List<MetricSeries> history(WatchCall.DescribeTableMetrics asked, long wallMillis) {
+    public List<MetricSeries> history(MonitorCall.DescribeTableMetrics asked, long wallMillis) {
         Resolution resolution = Resolution.reaching(asked.seconds());
         List<MetricSeries> all = new ArrayList<>();
         histories.forEach((resource, history) -> {

@@ -5,9 +5,9 @@ import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.Insights;
 import dev.stator.protocol.throttling.Consumption;
 import dev.stator.protocol.throttling.Consumption.HotKey;
+import dev.stator.protocol.throttling.Consumption.KeyRanking;
 import dev.stator.protocol.throttling.Consumption.KeyText;
 import dev.stator.protocol.throttling.Consumption.Measure;
-import dev.stator.protocol.throttling.Consumption.Ranking;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -35,7 +35,7 @@ public final class Reading {
         reading.units.take(Access.READ, told.reads());
         reading.units.take(Access.WRITE, told.writes());
         reading.insights = told.insights();
-        for (Ranking ranking : told.rankings()) {
+        for (KeyRanking ranking : told.rankings()) {
             KeySketch<KeyText> sketch = new KeySketch<>(ranking.floor());
             ranking.keys().forEach(hot -> sketch.restore(hot.key(), hot.count(), hot.error()));
             reading.keys.put(ranking.measure(), sketch);
@@ -45,7 +45,7 @@ public final class Reading {
 
     /** Returns the units, and so many keys of each ranking. */
     Consumption told(int keysMax) {
-        List<Ranking> rankings = new ArrayList<>();
+        List<KeyRanking> rankings = new ArrayList<>();
         keys.forEach((measure, sketch) -> {
             List<HotKey> highest = new ArrayList<>();
             double floor = sketch.floor();
@@ -56,7 +56,7 @@ public final class Reading {
                     floor = Math.max(floor, entry.count() + entry.error());
                 }
             }
-            rankings.add(new Ranking(measure, floor, highest));
+            rankings.add(new KeyRanking(measure, floor, highest));
         });
         return new Consumption(
                 resource.accountId(),

@@ -3,7 +3,7 @@ package dev.stator.router.metering;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 
 /**
  * The name of what has capacity: a table with its local indexes, or a global index.
@@ -16,7 +16,7 @@ public record Resource(String accountId, String table, String index) {
 
     /** Returns whether the cluster itself owns the table, for its canaries. */
     public boolean isOfProbes() {
-        return Waiter.accountOf(accountId) == Waiter.PROBES;
+        return Tenant.accountOf(accountId) == Tenant.PROBES;
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.stator.router.routing;
 
 import dev.stator.model.table.SystemAccount;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.router.operations.ApiRequest;
 
 /** A request as it arrived, the number-th of its router. */
@@ -17,6 +17,6 @@ record Arrival(
 
     /** The number spares the requests of clients a comparison of strings. */
     boolean isOfSystem() {
-        return client.account() == Waiter.PROBES && caller.accountId().equals(SystemAccount.ID);
+        return client.account() == Tenant.PROBES && caller.accountId().equals(SystemAccount.ID);
     }
 }

@@ -14,9 +14,9 @@ import dev.stator.protocol.messages.MetadataMessage.FindTable;
 import dev.stator.protocol.messages.MetadataMessage.GroupFound;
 import dev.stator.protocol.messages.MetadataMessage.PartitionFound;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.protocol.messages.MetadataMessage.TableFound;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.protocol.tables.TableCaching;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -78,7 +78,7 @@ final class Directory {
 
     private long flushedAtNanos;
 
-    private final Agenda agenda;
+    private final TaskQueue agenda;
     private final Consumer<Envelope> send;
     private final Attempts attempts;
     private final NodeHealth health;
@@ -91,7 +91,7 @@ final class Directory {
 
     Directory(
             RouterPlace place,
-            Agenda agenda,
+            TaskQueue agenda,
             Consumer<Envelope> send,
             Attempts attempts,
             NodeHealth health) {
@@ -184,7 +184,7 @@ final class Directory {
         unsent.clear();
     }
 
-    void findPartition(TableId table, Spot spot, Found<PartitionRoute> then) {
+    void findPartition(TableId table, PartitionSelector spot, Found<PartitionRoute> then) {
         flushIfDue();
         PartitionRoute cached = partitions.find(table, spot);
         PartitionAsk ask = new PartitionAsk(table, spot);
@@ -199,7 +199,7 @@ final class Directory {
 
     /** The group that holds a key, if that is cached. Asks nothing. */
     Optional<GroupId> cachedGroup(TableId table, PlacementKey key) {
-        return Optional.ofNullable(partitions.find(table, new Spot.At(key)))
+        return Optional.ofNullable(partitions.find(table, new PartitionSelector.At(key)))
                 .map(PartitionRoute::group);
     }
 
@@ -457,9 +457,9 @@ final class Directory {
 
     private final class PartitionAsk extends Ask<PartitionRoute> {
         private final TableId table;
-        private final Spot spot;
+        private final PartitionSelector spot;
 
-        PartitionAsk(TableId table, Spot spot) {
+        PartitionAsk(TableId table, PartitionSelector spot) {
             this.table = table;
             this.spot = spot;
         }

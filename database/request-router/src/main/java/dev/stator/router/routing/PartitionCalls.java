@@ -5,12 +5,12 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.ToRange;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.router.operations.context.OperationContext.Outcome;
 import dev.stator.router.operations.context.OperationContext.RangeOutcome;
 import dev.stator.router.operations.context.ShardReadRules;
@@ -49,7 +49,8 @@ final class PartitionCalls {
         RequestTolls.Call toll = tolls.new Call(table, table.id(), key, request);
         RoutedCall.Receiver<R> receiver = new ItemReceiver<>(table, key, request, toll, answer);
         RoutedCall<R> call =
-                new RoutedCall<>(core, table.id(), new Spot.At(key), request, receiver);
+                new RoutedCall<>(
+                        core, table.id(), new PartitionSelector.At(key), request, receiver);
         if (answer.awaits(call)) {
             admit(call, toll, receiver);
         }
@@ -59,17 +60,17 @@ final class PartitionCalls {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range request,
-            PageCharge before,
+            PageUnits before,
             Answer<RangeOutcome> answer) {
         RequestTolls.Call toll = tolls.new Call(table, read, request, before);
         if (request.range().isEmpty()) {
             toll.readNothing(answer);
             return;
         }
-        Spot spot =
+        PartitionSelector spot =
                 request.forward()
-                        ? new Spot.At(request.range().from())
-                        : new Spot.Below(Optional.ofNullable(request.range().to()));
+                        ? new PartitionSelector.At(request.range().from())
+                        : new PartitionSelector.Below(Optional.ofNullable(request.range().to()));
 
         RangeReceiver receiver = new RangeReceiver(table, request, toll, answer);
         RoutedCall<ToRange> call = new RoutedCall<>(core, read, spot, request, receiver);

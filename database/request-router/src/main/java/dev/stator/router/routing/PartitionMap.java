@@ -5,7 +5,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
@@ -36,15 +36,15 @@ final class PartitionMap {
         return leastRecentFirst.size();
     }
 
-    @Nullable PartitionRoute find(TableId table, Spot spot) {
+    @Nullable PartitionRoute find(TableId table, PartitionSelector spot) {
         TreeMap<PlacementKey, PartitionRoute> partitions = tables.get(table);
         if (partitions == null) {
             return null;
         }
         Map.Entry<PlacementKey, PartitionRoute> found =
                 switch (spot) {
-                    case Spot.At(PlacementKey key) -> partitions.floorEntry(key);
-                    case Spot.Below(Optional<PlacementKey> key) ->
+                    case PartitionSelector.At(PlacementKey key) -> partitions.floorEntry(key);
+                    case PartitionSelector.Below(Optional<PlacementKey> key) ->
                             key.isPresent()
                                     ? partitions.lowerEntry(key.get())
                                     : partitions.lastEntry();
@@ -57,12 +57,12 @@ final class PartitionMap {
     }
 
     /** Partitions may be missing between the cached ones. */
-    private static boolean reaches(PartitionRoute route, Spot spot) {
+    private static boolean reaches(PartitionRoute route, PartitionSelector spot) {
         PlacementKey to = route.range().to();
         return to == null
                 || switch (spot) {
-                    case Spot.At(PlacementKey key) -> key.compareTo(to) < 0;
-                    case Spot.Below(Optional<PlacementKey> key) ->
+                    case PartitionSelector.At(PlacementKey key) -> key.compareTo(to) < 0;
+                    case PartitionSelector.Below(Optional<PlacementKey> key) ->
                             key.isPresent() && key.get().compareTo(to) <= 0;
                 };
     }
@@ -169,7 +169,7 @@ final class PartitionMap {
     }
 
     /** MemDS knows no such partition. */
-    void remove(TableId table, Spot spot) {
+    void remove(TableId table, PartitionSelector spot) {
         PartitionRoute route = find(table, spot);
         if (route != null) {
             remove(route.group());

@@ -8,7 +8,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.Peers;
 import java.util.ArrayList;
@@ -196,8 +196,8 @@ final class PolicyCache {
         peers.get()
                 .call(
                         replica.region(),
-                        new PeerCall.DescribeAccess(
-                                new PeerCall.Target(accountId, replica.name(), "", "")),
+                        new RemoteCall.DescribeAccess(
+                                new RemoteCall.Target(accountId, replica.name(), "", "")),
                         told ->
                                 read(
                                                 name,

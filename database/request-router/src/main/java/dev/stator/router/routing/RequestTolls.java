@@ -9,8 +9,8 @@ import dev.stator.model.error.ThrottlingReason.Limit;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.capacity.Charge;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.ConsumedUnits;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
@@ -84,7 +84,11 @@ final class RequestTolls {
      * @param limited the table, or the global index whose limit was met
      */
     ApiError throttled(
-            TableDescriptor table, TableId limited, PlacementKey key, Charge least, Limit limit) {
+            TableDescriptor table,
+            TableId limited,
+            PlacementKey key,
+            ConsumedUnits least,
+            Limit limit) {
         core.meter().throttled(table, limited, key, least, limit);
         String arn = Arns.arn(region, table.accountId(), table.name());
         Access access = least.access();
@@ -99,7 +103,7 @@ final class RequestTolls {
         private final PartitionRequest<?> request;
 
         /** What the page of a range has cost before this call; null for an item. */
-        private @Nullable PageCharge before;
+        private @Nullable PageUnits before;
 
         /** Null where the table is not throttled. */
         private @Nullable Toll toll;
@@ -115,11 +119,7 @@ final class RequestTolls {
             this.request = request;
         }
 
-        Call(
-                TableDescriptor table,
-                TableId owner,
-                PartitionRequest.Range range,
-                PageCharge before) {
+        Call(TableDescriptor table, TableId owner, PartitionRequest.Range range, PageUnits before) {
             this(table, owner, Meter.keyOf(table, owner, range.range()), range);
             this.before = before;
         }
@@ -128,12 +128,12 @@ final class RequestTolls {
         boolean isLimited() {
             return !isExempt
                     && core.throttling().modeOf(table) != ThrottlingMode.OFF
-                    && !(request.isOfReplication() && Charge.least(request).isFree());
+                    && !(request.isOfReplication() && ConsumedUnits.least(request).isFree());
         }
 
         /** Calls one of the two, unless the call fails while it waits for tokens. */
         void admit(Runnable admitted, Consumer<ApiError> refused) {
-            Charge least = Charge.least(request);
+            ConsumedUnits least = ConsumedUnits.least(request);
             Toll tokens = newToll();
             toll = tokens;
             tokens.add(table, owner, least, request instanceof PartitionRequest.Write);
@@ -178,12 +178,12 @@ final class RequestTolls {
         /** Takes the answer. Returns the client's error if the partition has throttled the call. */
         @Nullable ApiError served(PartitionResponse response) {
             if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
-                return throttled(table, owner, key, Charge.least(request), Limit.KEY_RANGE);
+                return throttled(table, owner, key, ConsumedUnits.least(request), Limit.KEY_RANGE);
             }
-            Charge charge =
+            ConsumedUnits charge =
                     before != null && response instanceof PartitionResponse.Page page
                             ? before.increaseBy(page)
-                            : Charge.of(request, response);
+                            : ConsumedUnits.of(request, response);
             core.meter().consumed(table, owner, key, charge);
             if (request instanceof PartitionRequest.Write write) {
                 countWrite(write, response);
@@ -211,7 +211,8 @@ final class RequestTolls {
 
         /** Counts the call as one that the partition would have throttled. */
         void overCap() {
-            core.meter().throttled(table, owner, key, Charge.least(request), Limit.KEY_RANGE);
+            core.meter()
+                    .throttled(table, owner, key, ConsumedUnits.least(request), Limit.KEY_RANGE);
         }
 
         void failed(ApiError error, boolean nothingDone) {

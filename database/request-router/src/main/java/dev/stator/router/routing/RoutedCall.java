@@ -6,12 +6,12 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.CallCost;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private final RouterCore core;
     private final TableId table;
-    private final Spot spot;
+    private final PartitionSelector spot;
     private final PartitionRequest<R> request;
     private final Receiver<R> receiver;
 
@@ -95,7 +95,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     RoutedCall(
             RouterCore core,
             TableId table,
-            Spot spot,
+            PartitionSelector spot,
             PartitionRequest<R> request,
             Receiver<R> receiver) {
         this.core = core;
@@ -215,7 +215,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         }
         inFlight = true;
         callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
-        Waiter waiter = client == null ? Waiter.NONE : client.at(core.nowNanos());
+        Tenant waiter = client == null ? Tenant.NONE : client.at(core.nowNanos());
         core.send(
                 new Envelope(
                         core.self(),

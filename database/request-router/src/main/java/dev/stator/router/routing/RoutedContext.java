@@ -11,9 +11,9 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.capacity.PageCharge;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.capacity.PageUnits;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.throttling.Quotas;
@@ -122,7 +122,7 @@ final class RoutedContext implements OperationContext {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range request,
-            PageCharge before,
+            PageUnits before,
             Consumer<RangeOutcome> then) {
         run.bound().checkRangeCall(table);
         run.ask(then, answer -> partitions.callRange(table, read, request, before, answer));
@@ -212,9 +212,9 @@ final class RoutedContext implements OperationContext {
     public Peers peers() {
         return new DelegatingPeers(router.peers()) {
             @Override
-            public <R extends PeerAnswer> void call(
+            public <R extends RemoteAnswer> void call(
                     String region,
-                    PeerCall<R> call,
+                    RemoteCall<R> call,
                     Consumer<R> answered,
                     Consumer<ApiError> failed) {
                 run.ask(
@@ -225,9 +225,9 @@ final class RoutedContext implements OperationContext {
         };
     }
 
-    private <R extends PeerAnswer> void callPeer(
+    private <R extends RemoteAnswer> void callPeer(
             String region,
-            PeerCall<R> call,
+            RemoteCall<R> call,
             Consumer<R> answered,
             Consumer<ApiError> failed,
             Answer<Runnable> answer) {

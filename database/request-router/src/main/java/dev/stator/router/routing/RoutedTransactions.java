@@ -9,7 +9,7 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.router.transactions.TransactionPort;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +57,7 @@ final class RoutedTransactions implements TransactionPort {
     @Override
     public void call(
             TableId table, PlacementKey key, PartitionRequest<?> request, Consumer<Reply> then) {
-        start(table, new Spot.At(key), request, (reply, _) -> then.accept(reply));
+        start(table, new PartitionSelector.At(key), request, (reply, _) -> then.accept(reply));
     }
 
     WriteBatches batchesOf(WaitingClient client) {
@@ -94,7 +94,8 @@ final class RoutedTransactions implements TransactionPort {
                         then.overCap();
                     }
                 };
-        RoutedCall<R> call = new RoutedCall<>(core, table, new Spot.At(key), request, receiver);
+        RoutedCall<R> call =
+                new RoutedCall<>(core, table, new PartitionSelector.At(key), request, receiver);
         receiver.expiry.call = call;
         core.agenda().after(client.deadlineNanos() - core.nowNanos(), receiver.expiry);
         return call;
@@ -104,7 +105,7 @@ final class RoutedTransactions implements TransactionPort {
     public void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then) {
         start(
                 table,
-                new Spot.At(request.range().from()),
+                new PartitionSelector.At(request.range().from()),
                 request,
                 (reply, route) ->
                         then.accept(
@@ -114,7 +115,7 @@ final class RoutedTransactions implements TransactionPort {
 
     private <R extends PartitionResponse.Served> void start(
             TableId table,
-            Spot spot,
+            PartitionSelector spot,
             PartitionRequest<R> request,
             BiConsumer<Reply, Optional<PartitionRoute>> then) {
         Receiver<R> receiver = new Receiver<>(then);

@@ -8,7 +8,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
@@ -169,7 +169,7 @@ public final class Router {
 
     /** Starts a request within the present event. */
     void arrive(Requester requester, ApiRequest request, Caller caller, long wallMillis) {
-        long account = Waiter.accountOf(caller.accountId());
+        long account = Tenant.accountOf(caller.accountId());
         core.setOverloaded(requester.meetsOverload());
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         start(
@@ -204,7 +204,7 @@ public final class Router {
         transactionCalls.clock(wallMillis);
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         WaitingClient jobs =
-                new WaitingClient(Waiter.JOBS, deadline, core.retries().of(Waiter.JOBS), null);
+                new WaitingClient(Tenant.JOBS, deadline, core.retries().of(Tenant.JOBS), null);
         LoadCall.start(transactionCalls, table, rows, jobs, then);
         core.agenda().finish();
     }

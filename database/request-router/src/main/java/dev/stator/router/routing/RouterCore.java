@@ -1,8 +1,8 @@
 package dev.stator.router.routing;
 
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.admission.Allowance;
-import dev.stator.protocol.admission.Allowances;
+import dev.stator.protocol.admission.LocalBucket;
+import dev.stator.protocol.admission.LocalBuckets;
 import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.admission.TrackedAccounts;
 import dev.stator.protocol.items.PartitionRequest.ReadChanges;
@@ -11,7 +11,7 @@ import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.router.metering.Meter;
@@ -30,13 +30,13 @@ final class RouterCore {
     private List<ClusterNode> storageNodes;
     private Set<NodeId> storageNodeIds;
     private final Deque<Envelope> unsent = new ArrayDeque<>();
-    private final Agenda agenda = new Agenda();
+    private final TaskQueue agenda = new TaskQueue();
     private final CappedPartitions capped = new CappedPartitions();
     private final Backoff backoff;
     private final TrackedAccounts<RetryBudget> retries =
             new TrackedAccounts<>(_ -> new RetryBudget(), _ -> true);
     private final Meter meter = new Meter();
-    private final Allowances allowances;
+    private final LocalBuckets allowances;
     private final Directory directory;
     private final NodeHealth storageHealth;
     private final Attempts asks;
@@ -63,16 +63,16 @@ final class RouterCore {
         parked = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(parkedMillis));
         directory = new Directory(place, agenda, this::send, asks, new NodeHealth(suspicionNanos));
         allowances =
-                new Allowances(
+                new LocalBuckets(
                         place.address(), agenda, this::send, this::burstTold, this::lookUp, seed);
-        allowances.become(place.nodes());
+        allowances.setNodes(place.nodes());
         roundTripNanos = limits.roundTripNanos();
         allowances.expectRoundTrip(roundTripNanos);
     }
 
-    private void lookUp(Allowance idle) {
-        TableDescriptor known = idle.subject().table();
-        var bucket = idle.subject().bucket();
+    private void lookUp(LocalBucket idle) {
+        TableDescriptor known = idle.spec().table();
+        var bucket = idle.spec().bucket();
         directory.findTable(
                 known.accountId(),
                 known.name(),
@@ -80,11 +80,11 @@ final class RouterCore {
                         table.filter(it ->
                                         it.partitionsByOwner().containsKey(bucket.owner())
                                                 && directory.isSureOf(it))
-                                .map(it -> Allowance.Subject.of(throttling(), it, bucket))
-                                .ifPresent(present -> idle.follow(present, nowNanos())));
+                                .map(it -> LocalBucket.Spec.of(throttling(), it, bucket))
+                                .ifPresent(present -> idle.onLimitChanged(present, nowNanos())));
     }
 
-    private void burstTold(Allowance.Subject of, double units) {
+    private void burstTold(LocalBucket.Spec of, double units) {
         meter.burstLeft(of.table(), of.bucket().owner(), of.bucket().access(), units);
     }
 
@@ -94,7 +94,7 @@ final class RouterCore {
         storageNodes = NodeList.with(NodeRole.STORAGE, present.nodes());
         storageNodeIds = idsOf(storageNodes);
         directory.become(present);
-        allowances.become(present.nodes());
+        allowances.setNodes(present.nodes());
     }
 
     private static Set<NodeId> idsOf(List<ClusterNode> nodes) {
@@ -144,7 +144,7 @@ final class RouterCore {
         return capped;
     }
 
-    Agenda agenda() {
+    TaskQueue agenda() {
         return agenda;
     }
 
@@ -156,7 +156,7 @@ final class RouterCore {
         return meter;
     }
 
-    Allowances allowances() {
+    LocalBuckets allowances() {
         return allowances;
     }
 

@@ -1,6 +1,6 @@
 package dev.stator.router.routing;
 
-import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -111,13 +111,13 @@ public record RouterPlace(
 
     /** Returns the nodes that get a question. The nodes of one process share a watch. */
     List<ClusterNode> askedFor(AdminRequest.ToEachNode request) {
-        if (inOneProcess && request instanceof AdminRequest.ToEachWatch) {
+        if (inOneProcess && request instanceof AdminRequest.ToEachMonitor) {
             return nodes.subList(0, 1);
         }
         return switch (request) {
-            case AdminRequest.ForwardedToWatch(WatchCall.DescribeDiagnostics asked) ->
+            case AdminRequest.ForwardedToMonitor(MonitorCall.DescribeDiagnostics asked) ->
                     only(asked.nodeName());
-            case AdminRequest.ForwardedToWatch(WatchCall.DescribeNodeMetrics asked) ->
+            case AdminRequest.ForwardedToMonitor(MonitorCall.DescribeNodeMetrics asked) ->
                     only(asked.nodeName());
             default -> nodes;
         };

@@ -5,10 +5,10 @@ import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.admission.Allowance;
+import dev.stator.protocol.admission.LocalBucket;
 import dev.stator.protocol.admission.RateLimit;
 import dev.stator.protocol.admission.Throttling;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.IndexUnits;
 import dev.stator.protocol.messages.TokenMessage.BucketId;
 import dev.stator.protocol.throttling.ThrottlingMode;
@@ -31,7 +31,7 @@ final class Toll {
         private final boolean isEnforced;
 
         /** Null where the limit is zero. */
-        private final @Nullable Allowance allowance;
+        private final @Nullable LocalBucket allowance;
 
         private double leastUnits;
         private double costUnits;
@@ -42,7 +42,7 @@ final class Toll {
                 BucketId bucket,
                 RateLimit limit,
                 boolean isEnforced,
-                @Nullable Allowance allowance) {
+                @Nullable LocalBucket allowance) {
             this.table = table;
             this.bucket = bucket;
             this.limit = limit;
@@ -88,7 +88,7 @@ final class Toll {
      * @param owner the table, or the global index that is read
      * @param changesItem whether the table's global indexes may have to follow
      */
-    void add(TableDescriptor table, TableId owner, Charge least, boolean changesItem) {
+    void add(TableDescriptor table, TableId owner, ConsumedUnits least, boolean changesItem) {
         if (core.throttling().modeOf(table) == ThrottlingMode.OFF) {
             return;
         }
@@ -112,10 +112,10 @@ final class Toll {
             return part;
         }
         Throttling throttling = core.throttling();
-        Allowance.Subject subject = Allowance.Subject.of(throttling, table, bucket);
+        LocalBucket.Spec subject = LocalBucket.Spec.of(throttling, table, bucket);
         RateLimit limit = subject.limit();
         long ageMillis = wallMillis - table.identity().createdAtMillis();
-        Allowance allowance =
+        LocalBucket allowance =
                 limit.unitsPerSecond() == 0 ? null : core.allowances().of(subject, ageMillis);
         boolean isEnforced = throttling.modeOf(table) == ThrottlingMode.PROVISIONED;
         part = new Part(table, bucket, limit, isEnforced, allowance);
@@ -158,7 +158,7 @@ final class Toll {
         offer();
         for (Part part : parts) {
             if (part.allowance != null
-                    && part.allowance.examine(core.nowNanos()) == Allowance.Verdict.ADMIT) {
+                    && part.allowance.examine(core.nowNanos()) == LocalBucket.Verdict.ADMIT) {
                 take(part);
             }
         }
@@ -180,14 +180,16 @@ final class Toll {
     private void examine(Runnable admitted, Consumer<Part> throttled) {
         for (; !isClosed && examined < parts.size(); examined++) {
             Part part = parts.get(examined);
-            Allowance allowance = part.allowance;
-            Allowance.Verdict verdict =
+            LocalBucket allowance = part.allowance;
+            LocalBucket.Verdict verdict =
                     allowance == null
-                            ? Allowance.Verdict.THROTTLE
+                            ? LocalBucket.Verdict.THROTTLE
                             : allowance.examine(core.nowNanos());
-            if (verdict == Allowance.Verdict.THROTTLE) {
+            if (verdict == LocalBucket.Verdict.THROTTLE) {
                 refuse(part, throttled);
-            } else if (verdict == Allowance.Verdict.WAIT && allowance != null && part.isEnforced) {
+            } else if (verdict == LocalBucket.Verdict.WAIT
+                    && allowance != null
+                    && part.isEnforced) {
                 allowance.await(
                         part.leastUnits,
                         () -> core.agenda().next(() -> examine(admitted, throttled)));
@@ -220,11 +222,11 @@ final class Toll {
     }
 
     /** Notes what an action has cost. */
-    void charge(TableDescriptor table, TableId owner, Charge charge) {
+    void charge(TableDescriptor table, TableId owner, ConsumedUnits charge) {
         Part part = find(owner, charge.access());
         if (part == null && !charge.isFree()) {
             // A transaction that is repeated was admitted as a write, and costs read units.
-            add(table, owner, new Charge(charge.access(), 0, List.of()), false);
+            add(table, owner, new ConsumedUnits(charge.access(), 0, List.of()), false);
             part = find(owner, charge.access());
             if (part != null) {
                 take(part);
@@ -272,7 +274,7 @@ final class Toll {
     void crowded() {
         for (Part part : parts) {
             if (part.allowance != null) {
-                part.allowance.crowded(core.nowNanos());
+                part.allowance.onOverload(core.nowNanos());
             }
         }
     }

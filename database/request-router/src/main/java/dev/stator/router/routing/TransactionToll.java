@@ -7,7 +7,7 @@ import dev.stator.model.error.ThrottlingReason.Limit;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.throttling.ThrottlingMode;
@@ -36,16 +36,20 @@ final class TransactionToll {
     private static final class Action {
         private final TableDescriptor table;
         private final PlacementKey key;
-        private final Charge least;
+        private final ConsumedUnits least;
 
         /** Empty for a read and for a condition check. */
         private final Optional<Change> change;
 
-        private Charge charge = Charge.FREE;
+        private ConsumedUnits charge = ConsumedUnits.FREE;
         private @Nullable PartitionResponse lastAnswer;
         private @Nullable ApiError throttled;
 
-        Action(TableDescriptor table, PlacementKey key, Charge least, Optional<Change> change) {
+        Action(
+                TableDescriptor table,
+                PlacementKey key,
+                ConsumedUnits least,
+                Optional<Change> change) {
             this.change = change;
             this.table = table;
             this.key = key;
@@ -69,7 +73,7 @@ final class TransactionToll {
     static TransactionToll of(RouterCore core, RequestTolls tolls, WriteTransaction transaction) {
         TransactionToll toll = new TransactionToll(core, tolls);
         for (WriteTransaction.Write write : transaction.writes()) {
-            Charge least = Charge.leastOfPrepare(write.change());
+            ConsumedUnits least = ConsumedUnits.leastOfPrepare(write.change());
             toll.add(new Action(write.table(), write.key(), least, write.change()));
         }
         return toll;
@@ -77,7 +81,7 @@ final class TransactionToll {
 
     static TransactionToll of(RouterCore core, RequestTolls tolls, ReadTransaction transaction) {
         TransactionToll toll = new TransactionToll(core, tolls);
-        Charge least = Charge.ofRead(0, ReadKind.TRANSACTIONAL);
+        ConsumedUnits least = ConsumedUnits.ofRead(0, ReadKind.TRANSACTIONAL);
         for (ReadTransaction.Read read : transaction.reads()) {
             toll.add(new Action(read.table(), read.key(), least, Optional.empty()));
         }
@@ -171,8 +175,8 @@ final class TransactionToll {
         action.lastAnswer = response;
         action.charge =
                 response instanceof PartitionResponse.GotVersion got
-                        ? Charge.ofRead(got.sizeBytes(), ReadKind.TRANSACTIONAL)
-                        : Charge.ofWrite(response, WriteKind.TRANSACTIONAL);
+                        ? ConsumedUnits.ofRead(got.sizeBytes(), ReadKind.TRANSACTIONAL)
+                        : ConsumedUnits.ofWrite(response, WriteKind.TRANSACTIONAL);
     }
 
     /** Settles the toll, and returns the outcome for the operation. */
@@ -181,7 +185,7 @@ final class TransactionToll {
             int item = 0;
             for (Action action : actions.values()) {
                 WriteOutcome.Sizes of = sizes.get(item++);
-                action.charge = Charge.ofRepeat(of.beforeBytes(), of.afterBytes());
+                action.charge = ConsumedUnits.ofRetry(of.beforeBytes(), of.afterBytes());
             }
         }
         if (outcome instanceof WriteOutcome.Canceled(var answers)) {

@@ -1,22 +1,22 @@
 package dev.stator.router.routing;
 
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The client or the job for which a router makes calls.
  *
- * @param account see {@link Waiter#account}
+ * @param account see {@link Tenant#account}
  * @param retries of that account
  * @param requester null for a job
  */
 record WaitingClient(
         long account, long deadlineNanos, RetryBudget retries, @Nullable CallOwner requester) {
     /** Returns what a call says of its client. The time left is at least one millisecond. */
-    Waiter at(long nowNanos) {
+    Tenant at(long nowNanos) {
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
-        return new Waiter(account, Math.clamp(leftMillis, 1, Integer.MAX_VALUE));
+        return new Tenant(account, Math.clamp(leftMillis, 1, Integer.MAX_VALUE));
     }
 
     /** Whether anybody would still take an answer. */

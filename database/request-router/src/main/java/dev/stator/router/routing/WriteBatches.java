@@ -8,7 +8,7 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse.BatchAnswered;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -90,7 +90,7 @@ final class WriteBatches {
                 calls.getFirst().startForClient(client);
                 return;
             }
-            Spot first = new Spot.At(writes.getFirst().key());
+            PartitionSelector first = new PartitionSelector.At(writes.getFirst().key());
             var batch =
                     new RoutedCall<>(
                             core, table, first, new PartitionRequest.WriteBatch(writes), this);

@@ -4,14 +4,15 @@ import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.messages.MessageCodec;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** Tells whether two transactions under one token are to do the same. */
 final class Fingerprint {
-    private static final TransactionMark ANY = new TransactionMark(new TransactionId(0, 0), "", 0);
+    private static final TransactionIntent ANY =
+            new TransactionIntent(new TransactionId(0, 0), "", 0);
 
     private Fingerprint() {}
 

@@ -8,7 +8,7 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.router.transactions.LedgerRecord.Participant;
 import dev.stator.router.transactions.LedgerRecord.State;
 import dev.stator.router.transactions.TransactionLedger.Result;
@@ -67,7 +67,7 @@ final class Recovery {
     }
 
     /** Ends the transaction that has prepared an item. */
-    void resolve(Participant item, TransactionMark mark) {
+    void resolve(Participant item, TransactionIntent mark) {
         if (open.size() >= OPEN_MAX || !open.add(mark.id())) {
             return;
         }

@@ -6,7 +6,7 @@ import dev.stator.model.error.Messages;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.Written;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.router.transactions.LedgerRecord.Participant;
 import dev.stator.router.transactions.LedgerRecord.State;
 import dev.stator.router.transactions.TransactionLedger.Result;
@@ -199,7 +199,8 @@ final class WriteCoordinator {
     private void prepare() {
         LedgerRecord begun = record();
         timestampMicros = transactions.clock().newTimestampMicros(aboveMicros);
-        TransactionMark mark = new TransactionMark(begun.attempt(), begun.key(), timestampMicros);
+        TransactionIntent mark =
+                new TransactionIntent(begun.attempt(), begun.key(), timestampMicros);
         replies.clear();
         open = items.size();
         for (int i = 0; i < items.size(); i++) {
@@ -386,7 +387,7 @@ final class WriteCoordinator {
                 case Reply.Gone() -> {
                     return new WriteOutcome.Failed(NO_SUCH_TABLE, true);
                 }
-                case Reply.Served(PartitionResponse.Untimely(long notAboveMicros)) -> {
+                case Reply.Served(PartitionResponse.TimestampRejected(long notAboveMicros)) -> {
                     if (notAboveMicros == 0 && attempts >= ATTEMPTS_MAX) {
                         return new WriteOutcome.Failed(CLOCKS_DIFFER, true);
                     }
@@ -418,7 +419,7 @@ final class WriteCoordinator {
                     new Answer.ConditionFailed(item);
             case PartitionResponse.Refused(ApiError error, var _) -> new Answer.Refused(error);
             case PartitionResponse.Conflict _ -> new Answer.Conflict();
-            case PartitionResponse.Untimely _,
+            case PartitionResponse.TimestampRejected _,
                     PartitionResponse.Finished _,
                     PartitionResponse.BatchAnswered _,
                     PartitionResponse.Got _,

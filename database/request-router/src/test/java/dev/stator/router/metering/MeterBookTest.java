@@ -2,7 +2,7 @@ package dev.stator.router.metering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.error.ThrottlingReason.Limit;
 import dev.stator.model.table.Insights;
@@ -58,7 +58,7 @@ class MeterBookTest {
         book.add(List.of(written("a", 1), written("b", 50), foreign, index), 11_000);
         book.add(List.of(written("a", 2)), 19_000);
 
-        assertThat(book.history(new WatchCall.DescribeTableMetrics("1", "a", 900), 25_000))
+        assertThat(book.history(new MonitorCall.DescribeTableMetrics("1", "a", 900), 25_000))
                 .containsExactlyInAnyOrder(
                         new MetricSeries(
                                 "ConsumedWriteCapacityUnits", "", List.of(new Datapoint(10, 3))),
@@ -75,13 +75,14 @@ class MeterBookTest {
         book.add(List.of(written("late", 1)), 0);
 
         assertThat(book.isFull()).isTrue();
-        assertThat(book.history(new WatchCall.DescribeTableMetrics("1", "late", 900), 0)).isEmpty();
+        assertThat(book.history(new MonitorCall.DescribeTableMetrics("1", "late", 900), 0))
+                .isEmpty();
     }
 
     @Test
     void littleMemoryBoundsTheHistoriesAndNotTheTotals() {
         MeterBook small = new MeterBook(2L * MeterBook.HISTORY_BYTES);
-        var ofThird = new WatchCall.DescribeTableMetrics("1", "c", 900);
+        var ofThird = new MonitorCall.DescribeTableMetrics("1", "c", 900);
         small.add(List.of(written("a", 1), written("b", 1), written("c", 1)), 0);
 
         assertThat(small.isFull()).isTrue();
@@ -143,6 +144,6 @@ class MeterBookTest {
 
         assertThat(all.getFirst().rankings().getFirst().keys()).hasSize(1);
         assertThat(all.getLast().rankings())
-                .containsExactly(new Consumption.Ranking(Measure.ACCESSED_KEYS, 3, List.of()));
+                .containsExactly(new Consumption.KeyRanking(Measure.ACCESSED_KEYS, 3, List.of()));
     }
 }

@@ -22,7 +22,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
@@ -349,7 +349,7 @@ public final class FakeCluster {
             bound.checkLookup(tableName);
             questions.add(() -> {
                 FakeTable table = tables.get(tableName);
-                then.accept(Optional.ofNullable(table).map(found -> found.descriptor.outline()));
+                then.accept(Optional.ofNullable(table).map(found -> found.descriptor.header()));
             });
         }
 
@@ -409,7 +409,7 @@ public final class FakeCluster {
                 TableDescriptor table,
                 TableId read,
                 PartitionRequest.Range request,
-                PageCharge before,
+                PageUnits before,
                 Consumer<RangeOutcome> then) {
             bound.checkRangeCall(table);
             if (request.range().isEmpty()) {
@@ -581,7 +581,7 @@ public final class FakeCluster {
                         Compatibility.answerOfOlder(request);
                 case AdminRequest.AboutRecovery _,
                         AdminRequest.RestoreCluster _,
-                        AdminRequest.AboutTransfers _,
+                        AdminRequest.AboutImportExports _,
                         AdminRequest.AboutBackups _,
                         AdminRequest.Forwarded _ ->
                         Compatibility.answerOfOlder(request);

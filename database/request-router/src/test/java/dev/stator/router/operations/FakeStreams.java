@@ -12,7 +12,7 @@ import dev.stator.protocol.items.PartitionResponse.ToReadChanges;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.protocol.streams.StreamDescriptor;
 import dev.stator.protocol.streams.StreamName;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,11 +62,11 @@ public final class FakeStreams {
         if (stream != null) {
             StreamName name = new StreamName(table.name(), stream.label());
             StreamDescriptor before = streams.get(name);
-            List<StreamShardLine> bounds = new ArrayList<>();
+            List<StreamShardSequence> bounds = new ArrayList<>();
             for (int i = 0; i < told.size(); i++) {
                 bounds.add(
                         before == null
-                                ? StreamShardLine.first(told.get(i), FakeCluster.NOW_MILLIS)
+                                ? StreamShardSequence.first(told.get(i), FakeCluster.NOW_MILLIS)
                                 : before.bounds().get(i).with(told.get(i), nowMillis));
             }
             streams.put(name, new StreamDescriptor(table, stream, FakeCluster.NOW_MILLIS, bounds));
@@ -89,10 +89,10 @@ public final class FakeStreams {
     /** The last shards of a table's stream end without an entry, as those of a split may. */
     public void endEmpty(String tableName) {
         StreamDescriptor stream = lastOf(tableName);
-        List<StreamShardLine> bounds =
+        List<StreamShardSequence> bounds =
                 stream.bounds().stream()
                         .map(line ->
-                                new StreamShardLine(
+                                new StreamShardSequence(
                                         line.origin(), line.openings(), line.last().sinceLsn()))
                         .toList();
         streams.put(
@@ -105,7 +105,7 @@ public final class FakeStreams {
     public void noteShards(String tableName) {
         nowMillis++;
         StreamDescriptor stream = lastOf(tableName);
-        List<StreamShardLine> bounds = new ArrayList<>();
+        List<StreamShardSequence> bounds = new ArrayList<>();
         for (int i = 0; i < stream.bounds().size(); i++) {
             StreamBounds told = partition(stream, i).lastShard().orElseThrow();
             bounds.add(stream.bounds().get(i).with(told, nowMillis));
@@ -119,7 +119,7 @@ public final class FakeStreams {
     /** The shards that have a successor leave the stream. */
     public void forgetEndedShards(String tableName) {
         StreamDescriptor stream = lastOf(tableName);
-        List<StreamShardLine> bounds = new ArrayList<>();
+        List<StreamShardSequence> bounds = new ArrayList<>();
         for (int i = 0; i < stream.bounds().size(); i++) {
             long group = stream.table().partitions().get(i).groupId();
             bounds.add(stream.bounds().get(i).withoutEnded(group, nowMillis));

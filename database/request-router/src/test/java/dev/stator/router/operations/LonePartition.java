@@ -3,7 +3,7 @@ package dev.stator.router.operations;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
@@ -99,7 +99,7 @@ final class LonePartition implements PlainPartitionHost {
 
     /** The last shard of the table's stream, if it has one. */
     Optional<StreamBounds> lastShard() {
-        return partition.tableCatalog().flatMap(TableCatalog::stream);
+        return partition.tableCatalog().flatMap(TableMetadata::stream);
     }
 
     private void runAll() {

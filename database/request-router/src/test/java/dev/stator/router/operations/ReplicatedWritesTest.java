@@ -20,15 +20,15 @@ import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.validation.ValueRules;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall.ApplyWrites;
-import dev.stator.protocol.globaltables.PeerCall.ListVersions;
-import dev.stator.protocol.globaltables.PeerCall.Target;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall.ApplyWrites;
+import dev.stator.protocol.globaltables.RemoteCall.ListVersions;
+import dev.stator.protocol.globaltables.RemoteCall.Target;
 import dev.stator.protocol.items.KeyVersion;
 import dev.stator.protocol.items.PartitionRequest.Finish;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.router.operations.globaltables.PeerRequest;
@@ -97,7 +97,7 @@ class ReplicatedWritesTest {
     }
 
     private int apply(List<VersionedItem> items) {
-        return ((PeerAnswer.Applied) cluster.run(applying(0, items), PeerResponse.class).answer())
+        return ((RemoteAnswer.Applied) cluster.run(applying(0, items), PeerResponse.class).answer())
                 .changed();
     }
 
@@ -114,7 +114,7 @@ class ReplicatedWritesTest {
                                             PeerResponse.class)
                                     .answer())
                     .isEqualTo(
-                            new PeerAnswer.Versions(
+                            new RemoteAnswer.Versions(
                                     page.items().stream().map(VersionedItem::keyVersion).toList(),
                                     page.next()));
             all.addAll(page.items());
@@ -261,7 +261,8 @@ class ReplicatedWritesTest {
     @Test
     void aWriteToAPreparedItemIsRetriedUntilTheTransactionEnds() {
         var mark =
-                new TransactionMark(new TransactionId(1, 1), "id", FakeCluster.NOW_MILLIS * 1_000);
+                new TransactionIntent(
+                        new TransactionId(1, 1), "id", FakeCluster.NOW_MILLIS * 1_000);
         cluster.call(
                 TABLE,
                 key("a"),

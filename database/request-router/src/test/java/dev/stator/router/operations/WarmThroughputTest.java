@@ -175,7 +175,7 @@ class WarmThroughputTest {
                         .describeWarming(
                                 cluster.descriptor("abc"),
                                 TableContents.NONE,
-                                new TableChange.Warmth(ProvisionedThroughput.NONE, indexes));
+                                new TableChange.WarmCapacity(ProvisionedThroughput.NONE, indexes));
         assertThat(described.warmThroughput().orElseThrow().status()).isEqualTo(TableStatus.ACTIVE);
         assertThat(described.globalSecondaryIndexes().getFirst().warmThroughput())
                 .contains(new WarmThroughputDescription(12_000, 4_000, TableStatus.UPDATING));

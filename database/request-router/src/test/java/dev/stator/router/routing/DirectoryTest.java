@@ -96,11 +96,11 @@ class DirectoryTest {
         MemDs own = Objects.requireNonNull(cluster.memDs.get(SampleTables.NODE_A));
         get(1);
         get(1);
-        assertThat(own.questions()).isEqualTo(4);
+        assertThat(own.lookups()).isEqualTo(4);
 
         cluster.flushCachesEvery(0);
         assertThat(get(1).end()).isEqualTo(DONE);
-        assertThat(own.questions()).isEqualTo(6);
+        assertThat(own.lookups()).isEqualTo(6);
         cluster.silentMemDs.addAll(cluster.memDs.keySet());
         assertThat(get(1).end()).isNull();
     }

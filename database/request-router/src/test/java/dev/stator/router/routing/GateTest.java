@@ -21,9 +21,9 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.MetadataMessage.FindTable;
@@ -131,7 +131,7 @@ class GateTest {
                                 table,
                                 table.id(),
                                 range,
-                                PageCharge.begin(table, false),
+                                PageUnits.begin(table, false),
                                 never::accept),
                 context ->
                         context.readStreamShard(
@@ -159,8 +159,8 @@ class GateTest {
                         context.peers()
                                 .call(
                                         "other",
-                                        new PeerCall.DescribeReplica(
-                                                new PeerCall.Target(ACCOUNT, ORDERS, "", "")),
+                                        new RemoteCall.DescribeReplica(
+                                                new RemoteCall.Target(ACCOUNT, ORDERS, "", "")),
                                         never::accept,
                                         never::accept),
                 context -> context.answer(LittleCluster.DONE),

@@ -22,12 +22,12 @@ import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
+import dev.stator.protocol.messages.MetadataMessage.TableChunk;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
-import dev.stator.protocol.messages.MetadataMessage.TablePiece;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
 import dev.stator.protocol.messages.TokenMessage;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.streams.StreamName;
@@ -312,7 +312,7 @@ final class LittleCluster {
     }
 
     void tables(NodeId node, TableEntry... tables) {
-        TableSlice all = new TableSlice(TableSlice.START, TableSlice.END, List.of(tables));
+        TablePage all = new TablePage(TablePage.START, TablePage.END, List.of(tables));
         long first = ++pushes;
         tell(node, new PushTables(first, 1, 0, List.of(), List.of(), all));
         tell(node, new PushTables(++pushes, 1, first, List.of(), List.of(), all));
@@ -320,22 +320,22 @@ final class LittleCluster {
 
     /** Tells all MemDS nodes of their only table as from feature level 6 on. */
     void inPieces(TableDescriptor table) {
-        TableEntry outline = new TableEntry(table.outline(), 1, List.of());
-        TableSlice all = new TableSlice(TableSlice.START, TableSlice.END, List.of(outline));
+        TableEntry outline = new TableEntry(table.header(), 1, List.of());
+        TablePage all = new TablePage(TablePage.START, TablePage.END, List.of(outline));
         List<OwnedPartition> owned =
                 table.partitions().stream()
                         .map(each -> new OwnedPartition(table.id(), each))
                         .toList();
-        List<TablePiece> piece =
-                List.of(new TablePiece(table.id(), owned.size(), owned, List.of()));
+        List<TableChunk> piece =
+                List.of(new TableChunk(table.id(), owned.size(), owned, List.of()));
         for (NodeId node : memDs.keySet()) {
             long first = ++pushes;
             tell(
                     node,
-                    new PushPieces(new PushTables(first, 1, 0, List.of(), List.of(), all), piece));
+                    new PushChunks(new PushTables(first, 1, 0, List.of(), List.of(), all), piece));
             tell(
                     node,
-                    new PushPieces(
+                    new PushChunks(
                             new PushTables(++pushes, 1, first, List.of(), List.of(), all), piece));
         }
     }

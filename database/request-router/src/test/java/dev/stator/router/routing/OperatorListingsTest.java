@@ -9,9 +9,9 @@ import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.ErrorReason;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.OperatorCall;
-import dev.stator.model.admin.WatchCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.protocol.admin.AdminRequest;
@@ -114,7 +114,7 @@ class OperatorListingsTest {
                 List.of(
                         new ReplicaReport(
                                 GROUP,
-                                Content.WHOLE,
+                                Content.INTACT,
                                 BALLOT,
                                 Optional.of(new Leading(lastLsn, lastLsn, members)))));
     }
@@ -126,8 +126,8 @@ class OperatorListingsTest {
     @BeforeEach
     void allAreSound() {
         says("a", leads(40, 0));
-        says("b", follows(Content.WHOLE, BALLOT));
-        says("c", follows(Content.WHOLE, BALLOT));
+        says("b", follows(Content.INTACT, BALLOT));
+        says("c", follows(Content.INTACT, BALLOT));
     }
 
     private Optional<AdminResponse> answer(String node, AdminRequest request) {
@@ -183,7 +183,7 @@ class OperatorListingsTest {
                                 levelOf(
                                         Operation.DESCRIBE_ARCHIVE,
                                         new ArchiveCall.DescribeArchive(true)),
-                                levelOf(Operation.LIST_ALARMS, new WatchCall.ListAlarms())))
+                                levelOf(Operation.LIST_ALARMS, new MonitorCall.ListAlarms())))
                 .containsOnly(9);
     }
 
@@ -319,7 +319,7 @@ class OperatorListingsTest {
 
     @Test
     void aRememberedLeaderThatHasNoLeaseOrIsAwayLeadsNothing() {
-        says("a", follows(Content.WHOLE, BALLOT));
+        says("a", follows(Content.INTACT, BALLOT));
         assertThat(group()).isEqualTo(": OK 0, OK 0, OK 0");
         says("a");
         assertThat(group()).isEqualTo(": AWAY 1, OK 0, OK 0");
@@ -327,7 +327,7 @@ class OperatorListingsTest {
 
     @Test
     void aChangeOfLeaderOnItsWayIsWaitedFor() {
-        says("a", follows(Content.WHOLE, Ballot.NONE), leads(40, 0));
+        says("a", follows(Content.INTACT, Ballot.NONE), leads(40, 0));
         assertThat(group()).isEqualTo("a: OK 0, OK 0, OK 0");
     }
 
@@ -341,7 +341,7 @@ class OperatorListingsTest {
 
     @Test
     void aRestartedMemberIsBehindUntilItFollowsTheLeader() {
-        says("c", follows(Content.WHOLE, Ballot.NONE));
+        says("c", follows(Content.INTACT, Ballot.NONE));
         assertThat(group()).isEqualTo("a: OK 0, OK 0, BEHIND 1");
     }
 
@@ -353,7 +353,7 @@ class OperatorListingsTest {
         allAreSound();
         says("a", ofOlder);
         assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, UNKNOWN 0");
-        says("c", follows(Content.WHOLE, Ballot.NONE));
+        says("c", follows(Content.INTACT, Ballot.NONE));
         assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, BEHIND 1");
         reportedLag = 2;
         assertThat(group()).isEqualTo("a: UNKNOWN 2, UNKNOWN 2, BEHIND 2");
@@ -362,21 +362,24 @@ class OperatorListingsTest {
     @Test
     void aQuestionAboutOneNodeGoesToNoOther() {
         says("c", new AdminResponse.Diagnostics("c", "its versions", "", Optional.empty()));
-        var ofC = new WatchCall.DescribeDiagnostics("c");
+        var ofC = new MonitorCall.DescribeDiagnostics("c");
         assertThat(
-                        answerTo(Operation.DESCRIBE_DIAGNOSTICS, ofC, WatchCall.Diagnostics.class)
+                        answerTo(Operation.DESCRIBE_DIAGNOSTICS, ofC, MonitorCall.Diagnostics.class)
                                 .versions())
                 .contains("its versions");
         says("a");
-        var ofA = new WatchCall.DescribeNodeMetrics("a", 900);
+        var ofA = new MonitorCall.DescribeNodeMetrics("a", 900);
         assertThat(
-                        answerTo(Operation.DESCRIBE_NODE_METRICS, ofA, WatchCall.NodeMetrics.class)
+                        answerTo(
+                                        Operation.DESCRIBE_NODE_METRICS,
+                                        ofA,
+                                        MonitorCall.NodeMetrics.class)
                                 .asked())
-                .isEqualTo(new WatchCall.AskedNode("a", "NO_ANSWER"));
+                .isEqualTo(new MonitorCall.AskedNode("a", "NO_ANSWER"));
         assertThat(asked).containsExactly("c", "a");
 
         says("b", new AdminResponse.NodeMetrics(Optional.empty(), List.of()));
-        var ofNone = new WatchCall.DescribeNodeMetrics("x", 900);
+        var ofNone = new MonitorCall.DescribeNodeMetrics("x", 900);
         assertThat(run(new OperatorRequest(Operation.DESCRIBE_NODE_METRICS, ofNone)))
                 .isEqualTo(new ApiError.Validation("No node is called 'x'"));
     }

@@ -10,7 +10,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.Objects;
@@ -28,7 +28,8 @@ class PartitionMapTest {
     }
 
     private Optional<NodeId> leader() {
-        return Objects.requireNonNull(map.find(TABLE, new Spot.At(PlacementKey.FIRST))).leader();
+        return Objects.requireNonNull(map.find(TABLE, new PartitionSelector.At(PlacementKey.FIRST)))
+                .leader();
     }
 
     @Test
@@ -51,7 +52,7 @@ class PartitionMapTest {
         map.noteSplit(TABLE, ledBy(NODE_A, 3), new PartitionResponse.Moved(child, upper));
         map.put(TABLE, ledBy(NODE_B, 4));
         assertThat(leader()).contains(NODE_B);
-        assertThat(map.find(TABLE, new Spot.At(upper.from())))
+        assertThat(map.find(TABLE, new PartitionSelector.At(upper.from())))
                 .extracting(PartitionRoute::group, PartitionRoute::range)
                 .containsExactly(child, upper);
     }

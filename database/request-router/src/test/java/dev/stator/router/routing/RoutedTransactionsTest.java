@@ -21,7 +21,7 @@ import dev.stator.protocol.items.PartitionResponse.Indeterminate;
 import dev.stator.protocol.items.PartitionResponse.Page;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
 import dev.stator.router.transactions.WriteOutcome;
 import dev.stator.router.transactions.WriteTransaction;
@@ -104,7 +104,7 @@ class RoutedTransactionsTest {
 
     @Test
     void aSingleWriteThatMeetsAStalledTransactionHasItEnded() {
-        var mark = new TransactionMark(new TransactionId(1, 2), "id/none", 3);
+        var mark = new TransactionIntent(new TransactionId(1, 2), "id/none", 3);
         cluster.replica =
                 (node, call) -> {
                     arrived.add(call.request());

@@ -94,7 +94,7 @@ class RouterLookupTest extends RouterFixture {
     @Test
     void aMemDsNodeThatIsCutOffIsNotBelievedWhatItNames() {
         cluster.tables(entry("orders", 7, 1), entry("gone", 6, 1));
-        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(MemDs.DENIAL_NANOS));
+        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(MemDs.LEASE_NANOS));
         cluster.tables(NODE_B, entry("orders", 8, 1));
         cluster.tables(NODE_C, entry("orders", 8, 1));
         assertThat(found()).containsExactly(active("orders", 8, 1));
@@ -107,7 +107,7 @@ class RouterLookupTest extends RouterFixture {
     void whatNoMemDsNodeIsSureOfIsUsed() {
         cluster.tables(entry("orders", 7, 1));
         cluster.tables(NODE_B, entry("orders", 8, 1));
-        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(MemDs.DENIAL_NANOS));
+        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(MemDs.LEASE_NANOS));
         assertThat(found()).containsExactly(active("orders", 8, 1));
     }
 
@@ -124,7 +124,7 @@ class RouterLookupTest extends RouterFixture {
                                     throw new ApiException(mismatch);
                                 });
         assertThat(cluster.start(refusing).error()).isEqualTo(mismatch);
-        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(MemDs.DENIAL_NANOS));
+        cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(MemDs.LEASE_NANOS));
         assertThat(cluster.start(refusing).error()).isEqualTo(Failures.NO_METADATA);
         assertThat(cluster.start(refusing).error()).as("cached").isEqualTo(Failures.NO_METADATA);
         cluster.tables(entry("orders", 7, 1));

@@ -14,7 +14,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionResponse.Page;
@@ -106,7 +106,7 @@ class RouterTest extends RouterFixture {
                                 table,
                                 table.id(),
                                 scan(rest, forward),
-                                PageCharge.begin(table, false),
+                                PageUnits.begin(table, false),
                                 outcome -> next(context, rest, outcome));
                     }
 

@@ -27,7 +27,7 @@ import dev.stator.protocol.items.PartitionResponse.Overloaded;
 import dev.stator.protocol.items.PartitionResponse.Refused;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message.PartitionAnswer;
 import dev.stator.protocol.messages.Message.PartitionCall;
@@ -250,7 +250,7 @@ final class ScriptedPartitions implements LittleCluster.Replica {
             case 3 -> Refused.THROTTLED;
             case 4 -> PartitionHost.DISK_FULL;
             case 5 -> new Overloaded();
-            case 6 -> new Conflict(new TransactionMark(new TransactionId(1, 1), "id", 1), false);
+            case 6 -> new Conflict(new TransactionIntent(new TransactionId(1, 1), "id", 1), false);
             case 7 -> new NotLeader(Optional.empty());
             default -> new PartitionResponse.Unavailable("the item cannot be read");
         };

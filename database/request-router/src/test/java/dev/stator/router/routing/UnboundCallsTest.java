@@ -13,7 +13,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminRequest.ForwardedWrite;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.streams.StreamName;
@@ -96,7 +96,7 @@ class UnboundCallsTest extends RouterFixture {
                                 ORDERS,
                                 ORDERS.id(),
                                 range,
-                                PageCharge.begin(ORDERS, false),
+                                PageUnits.begin(ORDERS, false),
                                 _ -> {}),
                 TABLE,
                 INDEX);

@@ -15,7 +15,7 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.router.transactions.LedgerRecord.State;
 import dev.stator.router.transactions.TransactedCluster.Coordinator;
 import dev.stator.router.transactions.TransactionPort.Reply;
@@ -308,7 +308,7 @@ class InterruptedTransactionsTest {
 
     private void prepareUnder(String ledgerKey, String name) {
         var mark =
-                new TransactionMark(
+                new TransactionIntent(
                         new TransactionId(9, 9),
                         ledgerKey,
                         TimeUnit.MILLISECONDS.toMicros(one.wallMillis()) + 999);

@@ -14,7 +14,7 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.router.transactions.LedgerRecord.Participant;
 import dev.stator.router.transactions.LedgerRecord.State;
 import dev.stator.router.transactions.TransactionPort.Reply;
@@ -200,8 +200,8 @@ class TransactionAnswersTest {
                 request ->
                         request instanceof PartitionRequest.Prepare prepare
                                 ? served(
-                                        new PartitionResponse.Untimely(
-                                                prepare.mark().timestampMicros()))
+                                        new PartitionResponse.TimestampRejected(
+                                                prepare.intent().timestampMicros()))
                                 : fine(request);
         assertThat(write()).isEqualTo(canceledByOthers());
     }
@@ -211,11 +211,12 @@ class TransactionAnswersTest {
         partitions.answers =
                 request -> {
                     if (request instanceof PartitionRequest.Prepare prepare) {
-                        long micros = prepare.mark().timestampMicros();
+                        long micros = prepare.intent().timestampMicros();
                         if (micros <= itemMillis * 1_000) {
-                            return served(new PartitionResponse.Untimely(itemMillis * 1_000));
+                            return served(
+                                    new PartitionResponse.TimestampRejected(itemMillis * 1_000));
                         } else if (Math.abs(micros / 1_000 - nowMillis) > 10_000) {
-                            return served(new PartitionResponse.Untimely(0));
+                            return served(new PartitionResponse.TimestampRejected(0));
                         }
                     }
                     return fine(request);
@@ -384,7 +385,7 @@ class TransactionAnswersTest {
                             ? served(new PartitionResponse.Got(Optional.of(record.toItem()), 0))
                             : inLedger.apply(request);
                 };
-        var mark = new TransactionMark(attempt, "id/9", 1);
+        var mark = new TransactionIntent(attempt, "id/9", 1);
         transactions.met(item.table(), item.key(), new PartitionResponse.Conflict(mark, true));
         assertThat(ends).containsExactly(true);
         assertThat(transactions.activity().recovering()).isZero();

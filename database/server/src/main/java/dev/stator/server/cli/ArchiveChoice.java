@@ -4,7 +4,7 @@ import static dev.stator.server.cli.SharedOptions.text;
 
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.WrongKeyException;
-import dev.stator.archive.old.Place;
+import dev.stator.archive.old.Location;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
@@ -95,9 +95,9 @@ final class ArchiveChoice {
         Optional<URI> address = settings.get(Setting.ARCHIVE_ENDPOINT);
         ArchiveLocation location = settings.get(Setting.ARCHIVE).orElseThrow();
         Path keys = keyFile.getValue();
-        Place.Opener places =
+        Location.Opener places =
                 new OldPlaces(settings, keys == null ? BlockSeal.PLAIN : ArchiveKeyFile.read(keys));
-        Place opened = places.open(name);
+        Location opened = places.open(name);
         OldEpoch old = opened.find(Optional.ofNullable(cluster.getValue()), chosenEpoch(), "");
         List<Path> directories =
                 location instanceof ArchiveLocation.Directory(Path path)

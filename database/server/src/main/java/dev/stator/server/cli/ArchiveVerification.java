@@ -2,8 +2,8 @@ package dev.stator.server.cli;
 
 import dev.stator.archive.objects.WrongKeyException;
 import dev.stator.archive.old.Inventory;
-import dev.stator.archive.old.Moments;
 import dev.stator.archive.old.OldArchive;
+import dev.stator.archive.old.TimeIntervals;
 import dev.stator.archive.read.ArchiveReader;
 import dev.stator.archive.read.ArchivedItem;
 import dev.stator.archive.read.ArchivedItems;
@@ -11,16 +11,16 @@ import dev.stator.archive.read.NotRestorableException;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldBackup;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.Plan;
-import dev.stator.controlplane.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.PlanEntry;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
 import dev.stator.protocol.archive.ClusterRestore;
 import dev.stator.protocol.archive.ClusterRestore.Entry;
 import dev.stator.protocol.archive.ClusterRestore.State;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.tables.Contents;
 import dev.stator.server.recover.OfflineArchive;
 import dev.stator.server.recover.Progress;
@@ -91,7 +91,7 @@ final class ArchiveVerification {
         say(
                 "archive   %s, cluster %s, last written %s"
                         .formatted(
-                                summary.old().place(),
+                                summary.old().location(),
                                 summary.old().cluster(),
                                 Instant.ofEpochMilli(summary.writtenMillis())));
         summary.damage().forEach(damage -> say("damage    " + damage));
@@ -102,7 +102,7 @@ final class ArchiveVerification {
         say(ROW.formatted("state", "account", "what"));
         boolean isSound = summary.damage().isEmpty() && unread.isEmpty();
         boolean hasLost = false;
-        for (Planned planned : plan.entries()) {
+        for (PlanEntry planned : plan.entries()) {
             Entry entry = planned.entry();
             Row row =
                     switch (planned) {
@@ -151,8 +151,8 @@ final class ArchiveVerification {
         boolean isElsewhere =
                 entry.state() == State.READY
                         && !old.backup()
-                                .moment()
-                                .flatMap(TableMoment::old)
+                                .restorePoint()
+                                .flatMap(RestorePoint::old)
                                 .equals(Optional.of(summary.old()));
         return new Row(
                 isElsewhere ? "elsewhere" : stateOf(entry),
@@ -161,7 +161,7 @@ final class ArchiveVerification {
 
     private static Row rowOf(OldTable old, Inventory inventory, boolean isComplete) {
         Entry entry = old.entry();
-        Moments moments = inventory.momentsOf(old.record());
+        TimeIntervals moments = inventory.timesOf(old.record());
         String state = stateOf(entry);
         // A table that awaits its first full copy has lost nothing.
         boolean hasNoWindow = entry.state() == State.LOST && moments.isEmpty();
@@ -241,11 +241,11 @@ final class ArchiveVerification {
 
     private String readItems(OldBackup old, OfflineArchive archive, VerifyState state)
             throws IOException {
-        TableMoment moment = old.backup().moment().orElseThrow();
+        RestorePoint moment = old.backup().restorePoint().orElseThrow();
         return archive.read(moment.old().orElseThrow(), view -> count(view, moment, state));
     }
 
-    private String count(OldArchive.View view, TableMoment moment, VerifyState state)
+    private String count(OldArchive.View view, RestorePoint moment, VerifyState state)
             throws IOException {
         String name = "%s %s %d".formatted(view.old(), moment.table(), moment.atMicros());
         Optional<VerifyState.Cursor> saved = state.cursorOf(name);

@@ -204,7 +204,7 @@ final class CheckCommand implements Callable<Integer> {
                                 + unknown
                                 + " is considered");
             }
-            console.out().println(ExplainOptions.forPeople(explanation));
+            console.out().println(ExplainOptions.asText(explanation));
             return ExplainOptions.isAllowed(explanation);
         } catch (ApiException refused) {
             throw new ConfigException(refused.error().message());

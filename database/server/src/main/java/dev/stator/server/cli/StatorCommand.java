@@ -1,6 +1,6 @@
 package dev.stator.server.cli;
 
-import dev.stator.interchange.TypedText;
+import dev.stator.interchange.UserInput;
 import dev.stator.interchange.command.CommandHelp;
 import dev.stator.interchange.command.CommandList;
 import dev.stator.model.validation.Misspelling;
@@ -68,7 +68,7 @@ public final class StatorCommand {
                         .registerConverter(
                                 Path.class,
                                 text ->
-                                        TypedText.path(
+                                        UserInput.path(
                                                 text, why -> new TypeConversionException(why)))
                         .setParameterExceptionHandler(this::wrongUsage)
                         .setExecutionStrategy(this::run)
@@ -174,7 +174,7 @@ public final class StatorCommand {
     }
 
     private static String suggestion(String typed, List<String> known, String before) {
-        return Misspelling.meant(typed, known)
+        return Misspelling.nearest(typed, known)
                 .map(meant -> " (did you mean '" + before + meant + "'?)")
                 .orElse("");
     }

@@ -1,7 +1,7 @@
 package dev.stator.server.config;
 
 import dev.stator.interchange.Proxy;
-import dev.stator.interchange.TypedText;
+import dev.stator.interchange.UserInput;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -89,7 +89,7 @@ public record CallTarget(
             // The refusal below names the form.
         }
         throw new ConfigException(
-                "expected a URL such as http://10.0.0.9:3002" + TypedText.hostAdvice(text));
+                "expected a URL such as http://10.0.0.9:3002" + UserInput.hostAdvice(text));
     }
 
     static Optional<Proxy> proxyIn(ConfigSection section, URI url) {

@@ -1,6 +1,6 @@
 package dev.stator.server.config;
 
-import dev.stator.interchange.TypedText;
+import dev.stator.interchange.UserInput;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class ConfigSection {
      */
     private static final Pattern UNEXPANDED =
             Pattern.compile(
-                    TypedText.PLACEHOLDER
+                    UserInput.PLACEHOLDER
                             + "|.*\\$\\{([A-Z_][A-Z0-9_]+|[a-z]+_\\w+)([:?-].*)?}.*"
                             + "|#\\{[\\w.]+}#?|\\(\\([\\w./-]+\\)\\)|%env\\(.+\\)%|<path:.+>");
 

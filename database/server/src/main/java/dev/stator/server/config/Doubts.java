@@ -1,6 +1,6 @@
 package dev.stator.server.config;
 
-import dev.stator.model.policy.Mistake;
+import dev.stator.model.policy.PolicyMistake;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param warnings of what may be meant, such as condition keys that Stator never sets
  */
 public record Doubts(
-        List<Mistake> mistakes,
+        List<PolicyMistake> mistakes,
         List<Secret> secrets,
         List<String> omissions,
         List<String> warnings) {
@@ -24,7 +24,8 @@ public record Doubts(
     /** Returns what raises alarms. */
     public List<String> faults() {
         return Stream.concat(
-                        mistakes.stream().map(Mistake::line), secrets.stream().map(Secret::line))
+                        mistakes.stream().map(PolicyMistake::line),
+                        secrets.stream().map(Secret::line))
                 .distinct()
                 .toList();
     }

@@ -1,6 +1,6 @@
 package dev.stator.server.config;
 
-import dev.stator.interchange.TypedText;
+import dev.stator.interchange.UserInput;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ public enum Folder {
     }
 
     private String doubt(String text) {
-        if (TypedText.isUnexpanded(text)) {
+        if (UserInput.isUnexpanded(text)) {
             return "has a placeholder or ~; in the file, only a value that is exactly ${NAME} is expanded";
         }
         if (SWITCH.matcher(text).matches()) {

@@ -1,7 +1,7 @@
 package dev.stator.server.config;
 
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import dev.stator.model.policy.PolicyReview;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.endpoint.json.PolicyReader;
@@ -74,11 +74,11 @@ public record Identities(
      * Returns the test whether somebody has an ARN, or a user a name. Without keys, everybody may
      * call.
      */
-    public PolicyReview.Known names() {
+    public PolicyReview.KnownPrincipals names() {
         return namesOf(keys, roles);
     }
 
-    static PolicyReview.Known namesOf(List<Credential> keys, Roles roles) {
+    static PolicyReview.KnownPrincipals namesOf(List<Credential> keys, Roles roles) {
         Set<String> known = new HashSet<>();
         for (String role : roles.byArn().keySet()) {
             known.add(role);
@@ -113,7 +113,7 @@ public record Identities(
      * here.
      */
     public List<String> warningsOf(Policy policy) {
-        PolicyReview.Known known = names();
+        PolicyReview.KnownPrincipals known = names();
         Stream<String> unknown =
                 policy.principals()
                         .distinct()
@@ -133,7 +133,7 @@ public record Identities(
                 .mistakes()
                 .stream()
                 .findFirst()
-                .map(Mistake::line);
+                .map(PolicyMistake::line);
     }
 
     static Identities anyKey(PolicyMode mode, CredentialRules rules) {

@@ -113,7 +113,7 @@ public enum JavaProperty {
     CANARY_PRESENCE_MILLIS(
             "stator.canaryPresenceMillis",
             Form.ANY,
-            TimeUnit.NANOSECONDS.toMillis(CanaryTiming.DEFAULT.presenceNanos()),
+            TimeUnit.NANOSECONDS.toMillis(CanaryTiming.DEFAULT.statusNanos()),
             "How often a node announces itself to the canaries. Their other periods scale with it."),
     PROGRAM(
             "stator.program",

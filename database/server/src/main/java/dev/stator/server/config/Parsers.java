@@ -1,6 +1,6 @@
 package dev.stator.server.config;
 
-import dev.stator.interchange.TypedText;
+import dev.stator.interchange.UserInput;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.nodes.NodeRoles;
 import dev.stator.protocol.throttling.ThrottlingMode;
@@ -75,7 +75,7 @@ public final class Parsers {
     }
 
     static Parser<Path> path(String label) {
-        return Parser.text(label, text -> TypedText.path(text, ConfigException::new))
+        return Parser.text(label, text -> UserInput.path(text, ConfigException::new))
                 .inFile((top, key, _) -> top.parsed(key, top::path));
     }
 
@@ -192,7 +192,7 @@ public final class Parsers {
         throw new ConfigException(
                 ConfigException.quotedUrl(text)
                         + " is not a URL such as http://10.0.0.9:9000"
-                        + TypedText.hostAdvice(text));
+                        + UserInput.hostAdvice(text));
     }
 
     static List<URI> webhooks(List<String> urls) {
@@ -218,6 +218,6 @@ public final class Parsers {
             // The refusal below names the form.
         }
         throw new ConfigException(
-                "expected URLs such as http://10.0.0.9:9093" + TypedText.hostAdvice(text));
+                "expected URLs such as http://10.0.0.9:9093" + UserInput.hostAdvice(text));
     }
 }

@@ -1,7 +1,7 @@
 package dev.stator.server.config;
 
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import dev.stator.model.policy.PolicyReview;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.endpoint.json.PolicyReader;
@@ -86,7 +86,7 @@ final class PrincipalReader {
     }
 
     /** See {@link ReviewedPolicy#mistakes}. */
-    List<Mistake> mistakes(PolicyReview.Known known) {
+    List<PolicyMistake> mistakes(PolicyReview.KnownPrincipals known) {
         return reviewed.stream().flatMap(it -> it.mistakes(known).stream()).toList();
     }
 

@@ -61,7 +61,7 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
 
         @Override
         public String toString() {
-            return shown.map(Json::written).orElse("(secret)");
+            return shown.map(Json::serialize).orElse("(secret)");
         }
     }
 
@@ -130,7 +130,7 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
                             .filter(_ -> isShown(entry, key))
                             .map(node -> shown(node, reader))
                             .map(json ->
-                                    json.written().length() > SHOWN_LENGTH_MAX
+                                    json.serialize().length() > SHOWN_LENGTH_MAX
                                             ? new Json.Obj(List.of(text("digest", digest)))
                                             : json);
             values.put(key, new Value(digest, shown));

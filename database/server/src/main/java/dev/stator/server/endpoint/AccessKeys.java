@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint;
 
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import dev.stator.model.policy.Principal;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
@@ -150,14 +150,14 @@ public final class AccessKeys implements CredentialStore {
         return issuerKeys;
     }
 
-    static List<Condition> conditionsOf(List<Mistake> mistakes) {
+    static List<Condition> conditionsOf(List<PolicyMistake> mistakes) {
         Map<Condition.Key, Condition> byStatement = new LinkedHashMap<>();
         for (boolean widens : List.of(true, false)) {
             AlarmKind kind = widens ? AlarmKind.POLICY_WIDENS_RIGHTS : AlarmKind.POLICY_HAS_MISTAKE;
             mistakes.stream()
                     .filter(it -> it.widens() == widens)
                     .limit(NAMED_MAX)
-                    .map(it -> new Condition(kind, it.place(), it.line()))
+                    .map(it -> new Condition(kind, it.location(), it.line()))
                     .forEach(it -> byStatement.putIfAbsent(it.key(), it));
         }
         return List.copyOf(byStatement.values());

@@ -2,8 +2,8 @@ package dev.stator.server.endpoint;
 
 import dev.stator.model.admin.ControlCall.ListRemarks;
 import dev.stator.model.admin.ControlCall.Remarks;
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.admission.Throttling;
@@ -274,7 +274,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             List<String> all = new ArrayList<>(identities.get().remarks());
             policies.mistakes().stream()
                     .limit(AccessKeys.NAMED_MAX)
-                    .map(Mistake::line)
+                    .map(PolicyMistake::line)
                     .forEach(all::add);
             if (response instanceof OperatorResponse(var _, Remarks(List<String> told))) {
                 all.addAll(told);

@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint;
 
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import dev.stator.model.policy.PolicyReview;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
@@ -42,10 +42,11 @@ final class StoredPolicies implements Authorizer.Review {
     private final SequencedMap<DescribeAccess, PolicyReview> reviews = new LinkedHashMap<>();
 
     /** The one that was confirmed longest ago comes first. */
-    private final SequencedMap<DescribeAccess, List<Mistake>> mistakes = new LinkedHashMap<>();
+    private final SequencedMap<DescribeAccess, List<PolicyMistake>> mistakes =
+            new LinkedHashMap<>();
 
     private Identities judgedWith;
-    private PolicyReview.Known known;
+    private PolicyReview.KnownPrincipals known;
     private int openQuestions;
 
     StoredPolicies(Supplier<Identities> identities) {
@@ -67,10 +68,10 @@ final class StoredPolicies implements Authorizer.Review {
         return now.rules().isStrict() ? now.refusalOf(json) : Optional.empty();
     }
 
-    synchronized List<Mistake> mistakes() {
+    synchronized List<PolicyMistake> mistakes() {
         return mistakes.values().stream()
                 .flatMap(List::stream)
-                .sorted(Comparator.comparing(Mistake::place))
+                .sorted(Comparator.comparing(PolicyMistake::location))
                 .toList();
     }
 
@@ -103,8 +104,10 @@ final class StoredPolicies implements Authorizer.Review {
         return due;
     }
 
-    private List<Mistake> judged(DescribeAccess resource, PolicyReview review) {
-        return review.among(known).stream().map(it -> it.in(Authorizer.nameOf(resource))).toList();
+    private List<PolicyMistake> judged(DescribeAccess resource, PolicyReview review) {
+        return review.mistakesFor(known).stream()
+                .map(it -> it.in(Authorizer.nameOf(resource)))
+                .toList();
     }
 
     /** Requests wait for the lock, so the review is made outside it. */
@@ -133,10 +136,10 @@ final class StoredPolicies implements Authorizer.Review {
             return;
         }
         reviews.put(resource, review.get());
-        List<Mistake> found = judged(resource, review.get());
+        List<PolicyMistake> found = judged(resource, review.get());
         if (!found.isEmpty()) {
             mistakes.put(resource, found);
-            warnings.log("a mistake", found.stream().map(Mistake::line).toList());
+            warnings.log("a mistake", found.stream().map(PolicyMistake::line).toList());
         }
         if (reviews.size() > POLICIES_MAX) {
             mistakes.remove(reviews.pollFirstEntry().getKey());

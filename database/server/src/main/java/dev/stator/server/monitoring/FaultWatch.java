@@ -42,7 +42,7 @@ public final class FaultWatch implements Supplier<List<Condition>> {
         for (String node : health.unheard()) {
             all.add(
                     new Condition(
-                            AlarmKind.NODE_UNHEARD,
+                            AlarmKind.NODE_UNREACHABLE,
                             node,
                             "the node is down or cut off; stop no other node"));
         }

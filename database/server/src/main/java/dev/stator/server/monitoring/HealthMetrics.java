@@ -23,7 +23,8 @@ final class HealthMetrics {
         for (NodeStatus node : nodes) {
             String name = node.name();
             long missing = missing(node, watch);
-            long notWhole = node.count(replica -> replica.content() != ReplicaReport.Content.WHOLE);
+            long notWhole =
+                    node.count(replica -> replica.content() != ReplicaReport.Content.INTACT);
             all.add(Metric.REPLICAS_INCOMPLETE, missing + notWhole, name);
             all.add(Metric.REPLICAS_MISSING, missing, name);
             all.add(Metric.REPLICAS_DAMAGED, node.count(ReplicaStatus::damaged), name);

@@ -159,7 +159,7 @@ public final class HealthWatch implements AutoCloseable {
             updateExpected();
         }
         while (!unsent.isEmpty()
-                && !isUnavailable(ask(new AdminRequest.NoteEvent(unsent.getFirst())))) {
+                && !isUnavailable(ask(new AdminRequest.RecordEvent(unsent.getFirst())))) {
             unsent.removeFirst();
         }
     }

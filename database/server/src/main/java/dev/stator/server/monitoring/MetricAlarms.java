@@ -162,7 +162,7 @@ final class MetricAlarms {
             boolean isOpen = ScrubFinding.Kind.valueOf(word.toUpperCase(Locale.ROOT)).isOpen();
             if (point.getValue() > 0) {
                 add(
-                        isOpen ? AlarmKind.SCRUB_FINDING : AlarmKind.SCRUB_HEALED,
+                        isOpen ? AlarmKind.SCRUB_FINDING : AlarmKind.SCRUB_REPAIRED,
                         nodeOf(point),
                         "findings of the kind %s: %.0f",
                         word,

@@ -1,8 +1,8 @@
 package dev.stator.server.monitoring;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.stator.model.admin.WatchCall;
-import dev.stator.model.admin.WatchCall.RunningProcess;
+import dev.stator.model.admin.MonitorCall;
+import dev.stator.model.admin.MonitorCall.RunningProcess;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.admin.MetricSeries;
 import dev.stator.protocol.nodes.NodeUsage;
@@ -140,17 +140,17 @@ public final class MetricRecorder {
         return values;
     }
 
-    public void answer(WatchCall.AboutMetrics request, Consumer<AdminResponse> reply) {
+    public void answer(MonitorCall.AboutMetrics request, Consumer<AdminResponse> reply) {
         long uptimeSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos);
         switch (request) {
-            case WatchCall.DescribeNodeMetrics asked ->
+            case MonitorCall.DescribeNodeMetrics asked ->
                     reply.accept(describe(asked, uptimeSeconds));
-            case WatchCall.DescribeTableMetrics asked ->
+            case MonitorCall.DescribeTableMetrics asked ->
                     health.nodes().getFirst().meter().describe(asked, uptimeSeconds, reply);
         }
     }
 
-    private AdminResponse describe(WatchCall.DescribeNodeMetrics asked, long uptimeSeconds) {
+    private AdminResponse describe(MonitorCall.DescribeNodeMetrics asked, long uptimeSeconds) {
         List<NodeRuntime> own = health.nodes();
         // A process with several nodes is the whole cluster, also a node that it could not start.
         boolean isOwn =
@@ -173,7 +173,7 @@ public final class MetricRecorder {
         return new AdminResponse.NodeMetrics(Optional.of(process), series(asked));
     }
 
-    private synchronized List<MetricSeries> series(WatchCall.DescribeNodeMetrics asked) {
+    private synchronized List<MetricSeries> series(MonitorCall.DescribeNodeMetrics asked) {
         Resolution resolution = Resolution.reaching(asked.seconds());
         long nowSecond = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
         List<MetricSeries> all = new ArrayList<>(ofProcess.averages(resolution, nowSecond));

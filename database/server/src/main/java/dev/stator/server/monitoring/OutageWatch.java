@@ -1,6 +1,6 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Outage;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
@@ -32,12 +32,12 @@ public final class OutageWatch implements AutoCloseable {
     /** A node whose shards take longer is not ready. */
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
-    private final Consumer<Silence> history;
+    private final Consumer<Outage> history;
     private Optional<Thread> thread = Optional.empty();
-    private @Nullable Silence present;
+    private @Nullable Outage present;
     private long replicas;
 
-    public OutageWatch(Consumer<Silence> history) {
+    public OutageWatch(Consumer<Outage> history) {
         this.history = history;
     }
 
@@ -75,7 +75,9 @@ public final class OutageWatch implements AutoCloseable {
                                     ? System.currentTimeMillis()
                                     : health.unansweredMillis();
                     see(
-                            health.hasQuorum() ? leaderless(health, isSilent) : Silence.WHOLE,
+                            health.hasQuorum()
+                                    ? leaderless(health, isSilent)
+                                    : Outage.ALL_PARTITIONS,
                             sinceMillis,
                             System.currentTimeMillis());
                 }
@@ -100,25 +102,27 @@ public final class OutageWatch implements AutoCloseable {
                 shard.await(ANSWER_MILLIS_MAX).forEach(lacks -> all.accept(lacks ? 1 : 0));
             }
             replicas = all.getCount();
-            return (int) (all.getAverage() * Silence.WHOLE);
+            return (int) (all.getAverage() * Outage.ALL_PARTITIONS);
         } catch (ExecutionException | TimeoutException _) {
-            return Silence.WHOLE;
+            return Outage.ALL_PARTITIONS;
         }
     }
 
     /** Takes the result of a look. What a single look shows, such as a handover, is no outage. */
     void see(int millionths, long sinceMillis, long nowMillis) {
-        Silence before = present;
-        Silence.Cause cause =
-                millionths == Silence.WHOLE ? Silence.Cause.NOT_READY : Silence.Cause.LEADERLESS;
+        Outage before = present;
+        Outage.Cause cause =
+                millionths == Outage.ALL_PARTITIONS
+                        ? Outage.Cause.NOT_READY
+                        : Outage.Cause.LEADERLESS;
         if (millionths == 0) {
             present = null;
         } else if (before == null) {
-            present = new Silence(sinceMillis - NOTICED_AFTER_MILLIS, nowMillis, cause, millionths);
+            present = new Outage(sinceMillis - NOTICED_AFTER_MILLIS, nowMillis, cause, millionths);
         } else {
             long fromMillis =
                     millionths == before.millionths() ? before.fromMillis() : before.toMillis();
-            present = new Silence(Math.min(fromMillis, sinceMillis), nowMillis, cause, millionths);
+            present = new Outage(Math.min(fromMillis, sinceMillis), nowMillis, cause, millionths);
             history.accept(before);
             history.accept(present);
         }

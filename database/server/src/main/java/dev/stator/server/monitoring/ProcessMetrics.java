@@ -129,10 +129,10 @@ public final class ProcessMetrics {
     static Function<MemDs, List<TableDescriptor>> shownTables(
             List<TableId> own, List<Resource> served) {
         return memDs -> {
-            List<TableDescriptor> shown = new ArrayList<>(memDs.firstOutlines(OTHER_TABLES_MAX));
-            own.forEach(table -> memDs.outline(table).ifPresent(shown::add));
+            List<TableDescriptor> shown = new ArrayList<>(memDs.firstHeaders(OTHER_TABLES_MAX));
+            own.forEach(table -> memDs.header(table).ifPresent(shown::add));
             served.forEach(
-                    used -> memDs.outline(used.accountId(), used.table()).ifPresent(shown::add));
+                    used -> memDs.header(used.accountId(), used.table()).ifPresent(shown::add));
             return shown;
         };
     }

@@ -23,7 +23,7 @@ record ReplicaCauses(String name, NodeId id, List<ReplicaStatus> replicas, Heari
     List<Condition> addTo(List<Condition> conditions) {
         List<Condition.Key> unheard =
                 hearing.names(false).stream()
-                        .map(node -> new Condition.Key(AlarmKind.NODE_UNHEARD, node))
+                        .map(node -> new Condition.Key(AlarmKind.NODE_UNREACHABLE, node))
                         .toList();
         List<String> absent = absent();
         List<Condition> all = new ArrayList<>();
@@ -53,7 +53,7 @@ record ReplicaCauses(String name, NodeId id, List<ReplicaStatus> replicas, Heari
     private Stream<String> incomplete() {
         Member log = new Member(id, Member.Role.LOG);
         return oldest(replica ->
-                        replica.content() != Content.WHOLE
+                        replica.content() != Content.INTACT
                                 && !replica.configuration().members().contains(log))
                 .map(replica -> cause(replica, id));
     }

@@ -26,7 +26,7 @@ public final class StoreMetrics {
         all.add(Metric.STORE_GET_READ_BYTES, store.gets().readBytes(), node);
         all.add(Metric.STORE_STALL_SECONDS, store.stalledMicros() / MICROS_PER_SECOND, node);
         all.add(Metric.STORE_PENDING_COMPACTION_BYTES, store.pendingCompactionBytes(), node);
-        all.add(Metric.STORE_LEVEL0_FILES, store.newestFiles(), node);
+        all.add(Metric.STORE_LEVEL0_FILES, store.level0Files(), node);
         all.add(Metric.STORE_BYTES, store.fileBytes(), node);
         all.add(Metric.STORE_BLOCK_CACHE_BYTES, store.cacheBytes(), node);
     }

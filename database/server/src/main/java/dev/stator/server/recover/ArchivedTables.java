@@ -1,7 +1,7 @@
 package dev.stator.server.recover;
 
 import dev.stator.archive.manifest.KeySlices;
-import dev.stator.archive.manifest.Losses;
+import dev.stator.archive.manifest.TableLosses;
 import dev.stator.archive.old.Inventory;
 import dev.stator.archive.old.OldArchive;
 import dev.stator.archive.read.ArchiveReader;
@@ -14,7 +14,7 @@ import dev.stator.controlplane.autoadmin.records.TableRecord;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ final class ArchivedTables implements TableSource {
 
     private final OfflineArchive archive;
     private final List<FoundTable> tables = new ArrayList<>();
-    private final Map<TableId, TableMoment> moments = new HashMap<>();
+    private final Map<TableId, RestorePoint> moments = new HashMap<>();
 
     /**
      * What the first look has found lost. Files that were written without it do not go on with it.
@@ -62,7 +62,7 @@ final class ArchivedTables implements TableSource {
                                 .tablesDespiteDamage(atMillis))) {
             add(
                     old.record(),
-                    TableMoment.of(
+                    RestorePoint.of(
                             archive.origin().old(),
                             old.record().id(),
                             TimeUnit.MILLISECONDS.toMicros(
@@ -81,14 +81,14 @@ final class ArchivedTables implements TableSource {
         add(
                 TableRecord.created(only.backup().table(), null),
                 only.backup()
-                        .moment()
+                        .restorePoint()
                         .filter(moment -> moment.old().isPresent())
                         .orElseThrow(() ->
                                 new IOException(
                                         "the backup has no items: " + only.entry().detail())));
     }
 
-    private void add(TableRecord record, TableMoment moment) throws IOException {
+    private void add(TableRecord record, RestorePoint moment) throws IOException {
         tables.add(new FoundTable(record.id(), Optional.of(record), List.of()));
         moments.put(record.id(), moment);
         knownLosses.put(
@@ -96,13 +96,13 @@ final class ArchivedTables implements TableSource {
                 archive.read(moment.old().orElseThrow(), view -> lostKeys(view, moment)));
     }
 
-    private static Optional<Losses> lossesOf(OldArchive.View view, TableMoment moment) {
+    private static Optional<TableLosses> lossesOf(OldArchive.View view, RestorePoint moment) {
         return view.manifest()
                 .table(moment.table())
-                .map(table -> new Losses(view.manifest(), table));
+                .map(table -> new TableLosses(view.manifest(), table));
     }
 
-    private static List<KeyRange> lostKeys(OldArchive.View view, TableMoment moment) {
+    private static List<KeyRange> lostKeys(OldArchive.View view, RestorePoint moment) {
         return lossesOf(view, moment)
                 .map(losses -> losses.keysAt(moment.atMicros()))
                 .orElse(List.of());
@@ -126,7 +126,7 @@ final class ArchivedTables implements TableSource {
     public Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
             throws IOException {
         progress.begin("reading " + table);
-        TableMoment moment = Objects.requireNonNull(moments.get(table.id()));
+        RestorePoint moment = Objects.requireNonNull(moments.get(table.id()));
         return archive.read(
                 moment.old().orElseThrow(),
                 view -> {

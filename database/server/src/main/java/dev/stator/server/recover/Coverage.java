@@ -1,6 +1,6 @@
 package dev.stator.server.recover;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.server.recover.Finding.Kind;
 import java.io.IOException;
@@ -47,8 +47,8 @@ final class Coverage {
             return "%s %% of the keys (%s, in partition %s)"
                     .formatted(
                             percent,
-                            Shown.counted(ranges, "range"),
-                            Shown.names(groups.stream().map(String::valueOf).toList()));
+                            DisplayText.counted(ranges, "range"),
+                            DisplayText.names(groups.stream().map(String::valueOf).toList()));
         }
     }
 
@@ -102,7 +102,8 @@ final class Coverage {
             all.add(
                     new Finding(
                             Kind.MISSING,
-                            "%s cannot be decoded".formatted(Shown.counted(undecodable, "item"))));
+                            "%s cannot be decoded"
+                                    .formatted(DisplayText.counted(undecodable, "item"))));
         }
         if (stale.ranges > 0) {
             all.add(new Finding(Kind.STALE, "the logs may lack changes of %s".formatted(stale)));

@@ -55,7 +55,7 @@ final class KnownGroup {
 
     private void addCopy(StoppedNode node, StoppedNode.Store store) {
         StorePosition position = store.positions().getOrDefault(id.value(), StorePosition.NONE);
-        if (position.isVoid() || position.appliedLsn() == 0) {
+        if (position.isNoStore() || position.appliedLsn() == 0) {
             return;
         }
         try {

@@ -1,9 +1,9 @@
 package dev.stator.server.recover;
 
 import dev.stator.archive.old.Inventory;
+import dev.stator.archive.old.Location;
 import dev.stator.archive.old.OldArchive;
-import dev.stator.archive.old.OtherFolders;
-import dev.stator.archive.old.Place;
+import dev.stator.archive.old.OtherEpochs;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldBackup;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.protocol.archive.Backup;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class OfflineArchive implements AutoCloseable {
     public static final long MEMORY_BYTES = 64 << 20;
 
-    private final Place.Opener places;
+    private final Location.Opener places;
     private final Origin origin;
     private final Progress progress;
     private final OldArchive archive;
@@ -32,14 +32,14 @@ public final class OfflineArchive implements AutoCloseable {
      * @param directories its directory, unless it is in a bucket
      * @param subject is the same whenever a command names this archive
      */
-    public record Origin(Place place, OldEpoch old, List<Path> directories, String subject) {}
+    public record Origin(Location place, OldEpoch old, List<Path> directories, String subject) {}
 
     /** It is repeated with the next view for as long as it meets bad objects that are new. */
     public interface Read<T> {
         T of(OldArchive.View view) throws IOException;
     }
 
-    public OfflineArchive(Place.Opener places, Origin origin, Progress progress) {
+    public OfflineArchive(Location.Opener places, Origin origin, Progress progress) {
         this.places = places;
         this.origin = origin;
         this.progress = progress;
@@ -66,7 +66,8 @@ public final class OfflineArchive implements AutoCloseable {
         if (where.equals(origin.old())) {
             return read(read);
         }
-        try (OldArchive other = new OldArchive(places.open(where.place()), where, MEMORY_BYTES)) {
+        try (OldArchive other =
+                new OldArchive(places.open(where.location()), where, MEMORY_BYTES)) {
             other.readAgain(check.isPresent());
             return read(other, read);
         }
@@ -81,7 +82,7 @@ public final class OfflineArchive implements AutoCloseable {
             try {
                 return read.of(from.view().orElseThrow());
             } catch (IOException e) {
-                if (!from.met(e)) {
+                if (!from.reportFailure(e)) {
                     throw e;
                 }
             }
@@ -94,8 +95,8 @@ public final class OfflineArchive implements AutoCloseable {
 
     /** Returns an inventory that knows what the other epochs have. */
     public Inventory inventoryOf(OldArchive.View view) throws IOException {
-        try (OtherFolders others =
-                new OtherFolders(
+        try (OtherEpochs others =
+                new OtherEpochs(
                         new Inventory(view, MEMORY_BYTES, Map.of()).orders(List.of()),
                         places,
                         view.old().cluster(),

@@ -10,7 +10,7 @@ import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.LogEntry;
@@ -64,11 +64,11 @@ final class OpenTransactions {
     private final Map<Participant, Long> itemMicros = new HashMap<>();
 
     private static final class Transaction {
-        private final TransactionMark mark;
+        private final TransactionIntent mark;
         private final SortedMap<Participant, Command.Prepared> prepared = new TreeMap<>(BY_KEY);
         private Optional<LedgerRecord> record = Optional.empty();
 
-        Transaction(TransactionMark mark) {
+        Transaction(TransactionIntent mark) {
             this.mark = mark;
         }
 
@@ -125,7 +125,8 @@ final class OpenTransactions {
         PreparedWrites writes = PreparedWrites.of(piece);
         maxDeleteMicros.put(piece, writes.maxDeleteMicros());
         writes.byKey()
-                .forEach((key, it) -> of(it.mark()).prepared.put(new Participant(table, key), it));
+                .forEach(
+                        (key, it) -> of(it.intent()).prepared.put(new Participant(table, key), it));
         if (!writes.isWhole()) {
             long group = piece.owner().orElseThrow().origin().group().value();
             torn(
@@ -134,15 +135,15 @@ final class OpenTransactions {
         }
     }
 
-    private Transaction of(TransactionMark mark) {
+    private Transaction of(TransactionIntent mark) {
         return transactions.computeIfAbsent(mark.id(), _ -> new Transaction(mark));
     }
 
     private void addRecent(List<Piece> pieces) throws IOException {
-        NavigableSet<TransactionMark> recent =
+        NavigableSet<TransactionIntent> recent =
                 new TreeSet<>(
-                        Comparator.comparingLong(TransactionMark::timestampMicros)
-                                .thenComparing(TransactionMark::id));
+                        Comparator.comparingLong(TransactionIntent::timestampMicros)
+                                .thenComparing(TransactionIntent::id));
         for (KnownGroup group : pieces.stream().flatMap(it -> it.owner().stream()).toList()) {
             long lastLsn = group.log().lastLsn();
             group.log()
@@ -157,11 +158,11 @@ final class OpenTransactions {
         recent.forEach(this::of);
     }
 
-    private static Optional<TransactionMark> markIn(LogEntry entry) {
+    private static Optional<TransactionIntent> markIn(LogEntry entry) {
         try {
             return entry.kind() == LogEntry.Kind.COMMAND
                             && CommandCodec.decode(entry.payload()) instanceof Command.Prepared it
-                    ? Optional.of(it.mark())
+                    ? Optional.of(it.intent())
                     : Optional.empty();
         } catch (MalformedEncodingException e) {
             return Optional.empty(); // The piece reports it if its items need the entry.

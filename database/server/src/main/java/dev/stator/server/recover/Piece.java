@@ -30,7 +30,7 @@ final class Piece {
             new PartitionState(
                             Ballot.NONE,
                             0,
-                            PartitionState.Records.NONE.inLogAbove(0),
+                            PartitionState.ChangeRecords.NONE.inLogAbove(0),
                             Optional.empty(),
                             SplitHistory.NONE)
                     .encode();

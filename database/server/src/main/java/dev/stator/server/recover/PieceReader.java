@@ -2,7 +2,7 @@ package dev.stator.server.recover;
 
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.protocol.store.StoreValue;
-import dev.stator.storageengine.store.SoundRows;
+import dev.stator.storageengine.store.IntactRows;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -86,7 +86,7 @@ final class PieceReader {
         Overlay overlay = overlayOf(isCopy || isInLogs ? range.source() : 0);
         StoreRange keys =
                 new StoreRange(cursor, range.end()).below(overlay.keys().to()).orElseThrow();
-        SoundRows step;
+        IntactRows step;
         if (isCopy) {
             step = read(piece.copies().get(range.source()).store(), keys, false);
             step.lostTo().ifPresent(end -> open.push(new Range(range.source() + 1, end)));
@@ -137,13 +137,13 @@ final class PieceReader {
      * Reads what the furthest copy has in its holes. Without a copy, a store may still have the
      * rows of a replica that it has given up, or of half a snapshot.
      */
-    private SoundRows leftovers(StoreRange keys) {
+    private IntactRows leftovers(StoreRange keys) {
         if (!piece.copies().isEmpty()) {
             return read(piece.copies().getFirst().store(), keys, true);
         }
         StoreRange unread = keys;
         for (StoppedNode.Store store : piece.stores()) {
-            SoundRows step = read(store, unread, true);
+            IntactRows step = read(store, unread, true);
             if (!step.rows().isEmpty()) {
                 return step;
             }
@@ -152,17 +152,17 @@ final class PieceReader {
         return nothingIn(unread);
     }
 
-    private static SoundRows nothingIn(StoreRange keys) {
-        return new SoundRows(List.of(), keys.to(), Optional.empty());
+    private static IntactRows nothingIn(StoreRange keys) {
+        return new IntactRows(List.of(), keys.to(), Optional.empty());
     }
 
     /** After an error of the device, the store counts as damaged for the rest of the range. */
-    private SoundRows read(StoppedNode.Store store, StoreRange keys, boolean readsHoles) {
+    private IntactRows read(StoppedNode.Store store, StoreRange keys, boolean readsHoles) {
         try {
             return readsHoles ? store.rows().readStored(keys) : store.rows().read(keys);
         } catch (IOException e) {
             coverage.failed(store.path(), e);
-            return new SoundRows(List.of(), keys.from(), Optional.of(keys.to()));
+            return new IntactRows(List.of(), keys.from(), Optional.of(keys.to()));
         }
     }
 }

@@ -11,7 +11,7 @@ import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.protocol.store.StoreWrite;
-import dev.stator.storageengine.store.SoundRows;
+import dev.stator.storageengine.store.IntactRows;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -60,7 +60,7 @@ record PreparedWrites(
             byte[] key = StoreKey.prepared(copy.group(), PlacementKey.FIRST);
             try {
                 while (!Arrays.equals(key, end)) {
-                    SoundRows step = copy.store().rows().read(new StoreRange(key, end));
+                    IntactRows step = copy.store().rows().read(new StoreRange(key, end));
                     if (step.lostTo().isPresent()) {
                         return false;
                     }

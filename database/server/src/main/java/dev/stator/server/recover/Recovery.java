@@ -2,7 +2,7 @@ package dev.stator.server.recover;
 
 import dev.stator.controlplane.autoadmin.records.ResourcePolicy;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.Invariants;
 import dev.stator.server.config.ConfigException;
@@ -153,13 +153,13 @@ public final class Recovery {
             throw new ConfigException(
                     "no table matches %s; the %s %s"
                             .formatted(
-                                    Shown.names(unknown),
+                                    DisplayText.names(unknown),
                                     plan.directories().isEmpty()
                                             ? "archive has"
                                             : "directories have",
                                     all.isEmpty()
                                             ? "none"
-                                            : Shown.names(
+                                            : DisplayText.names(
                                                     all.stream()
                                                             .map(FoundTable::toString)
                                                             .toList())));

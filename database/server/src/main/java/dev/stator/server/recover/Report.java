@@ -1,6 +1,6 @@
 package dev.stator.server.recover;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -38,7 +38,9 @@ public final class Report {
 
     void add(StoppedNodes nodes, FoundTables found) {
         nodes.all().forEach(node -> add(node.describe(), node.findings()));
-        add("the list of tables: " + Shown.counted(found.all().size(), "table"), found.findings());
+        add(
+                "the list of tables: " + DisplayText.counted(found.all().size(), "table"),
+                found.findings());
     }
 
     void beginArchive() {
@@ -49,7 +51,9 @@ public final class Report {
         tables++;
         items += section.items();
         newestMicros = Math.max(newestMicros, section.newestMicros());
-        add(section.table() + ": " + Shown.counted(section.items(), "item"), section.findings());
+        add(
+                section.table() + ": " + DisplayText.counted(section.items(), "item"),
+                section.findings());
     }
 
     private void add(String heading, List<Finding> findings) {
@@ -76,8 +80,8 @@ public final class Report {
                 "%s %s with %s: %s"
                         .formatted(
                                 verb,
-                                Shown.counted(tables, "table"),
-                                Shown.counted(items, "item"),
+                                DisplayText.counted(tables, "table"),
+                                DisplayText.counted(items, "item"),
                                 verdict));
     }
 

@@ -1,12 +1,12 @@
 package dev.stator.server.recover;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.identity.PeerRuns;
+import dev.stator.bootstrap.identity.PeerIncarnations;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
 import dev.stator.bootstrap.join.IdentityFiles;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.protocol.store.StoreRange;
@@ -19,8 +19,8 @@ import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.DurableFile;
 import dev.stator.storageengine.disk.OtherFormatException;
 import dev.stator.storageengine.disk.ReadOnlyDisk;
+import dev.stator.storageengine.store.IntactRows;
 import dev.stator.storageengine.store.ReadOnlyStore;
-import dev.stator.storageengine.store.SoundRows;
 import dev.stator.storageengine.wal.SharedWal;
 import dev.stator.storageengine.wal.WalReader;
 import dev.stator.storageengine.wal.WalVisitor;
@@ -51,9 +51,9 @@ final class StoppedNode implements AutoCloseable {
     private final List<Store> stores = new ArrayList<>();
     private Optional<NodeIdentity> identity = Optional.empty();
     private Optional<UUID> id = Optional.empty();
-    private Optional<Genesis> genesis = Optional.empty();
-    private Optional<RunHistory> runs = Optional.empty();
-    private Optional<PeerRuns> peerRuns = Optional.empty();
+    private Optional<InitialCluster> genesis = Optional.empty();
+    private Optional<IncarnationHistory> runs = Optional.empty();
+    private Optional<PeerIncarnations> peerRuns = Optional.empty();
     private Optional<WalReader> wal = Optional.empty();
     private SortedMap<GroupId, NodeLogs.Log> logs = new TreeMap<>();
     private boolean isLogSound;
@@ -132,14 +132,18 @@ final class StoppedNode implements AutoCloseable {
             damaged(NodeIdentity.FILE_NAME + ": it is gone");
         }
         id = identity.map(NodeIdentity::id);
-        DurableFile cluster = new DurableFile(disk, IdentityFiles.GENESIS_FILE);
-        attempt(IdentityFiles.GENESIS_FILE, () -> genesis = cluster.read().map(Genesis::decode));
-        attempt(RunHistory.FILE_NAME, () -> runs = RunHistory.read(disk));
-        attempt(PeerRuns.FILE_NAME, () -> peerRuns = Optional.of(PeerRuns.open(disk)));
+        DurableFile cluster = new DurableFile(disk, IdentityFiles.CLUSTER_FILE);
+        attempt(
+                IdentityFiles.CLUSTER_FILE,
+                () -> genesis = cluster.read().map(InitialCluster::decode));
+        attempt(IncarnationHistory.FILE_NAME, () -> runs = IncarnationHistory.read(disk));
+        attempt(
+                PeerIncarnations.FILE_NAME,
+                () -> peerRuns = Optional.of(PeerIncarnations.open(disk)));
         attempt(
                 Replacement.FILE_NAME,
                 () -> lastGroupLost = Replacement.lastGroupLost(disk).orElse(0));
-        isOlderCopy = !attempt("an older copy", () -> new IdentityFiles(disk).checkNotForgetful());
+        isOlderCopy = !attempt("an older copy", () -> new IdentityFiles(disk).checkNotStaleCopy());
     }
 
     private boolean hostsReplicas() {
@@ -161,7 +165,7 @@ final class StoppedNode implements AutoCloseable {
                     SharedWal.check(files, node, new Unvisited());
                     if (found.undecodable() > 0) {
                         throw new IOException(
-                                Shown.counted(found.undecodable(), "record")
+                                DisplayText.counted(found.undecodable(), "record")
                                         + " cannot be decoded");
                     }
                     isLogSound = true;
@@ -207,7 +211,7 @@ final class StoppedNode implements AutoCloseable {
         long lost = 0;
         try {
             while (!Arrays.equals(key, end)) {
-                SoundRows step = stores.getFirst().rows().read(new StoreRange(key, end));
+                IntactRows step = stores.getFirst().rows().read(new StoreRange(key, end));
                 rows += step.rows().size();
                 lost += step.lostTo().isPresent() ? 1 : 0;
                 key = step.next();
@@ -220,7 +224,7 @@ final class StoppedNode implements AutoCloseable {
             damaged("store: " + e.getMessage());
         }
         if (lost > 0) {
-            damaged("store: " + Shown.counted(lost, "range") + " of keys cannot be read");
+            damaged("store: " + DisplayText.counted(lost, "range") + " of keys cannot be read");
         }
     }
 
@@ -229,7 +233,7 @@ final class StoppedNode implements AutoCloseable {
         if (!isOlderCopy
                 && id.isPresent()
                 && runs.isPresent()
-                && other.peerRuns.filter(it -> it.isOlderCopy(id.get(), runs.get())).isPresent()) {
+                && other.peerRuns.filter(it -> it.isStaleCopy(id.get(), runs.get())).isPresent()) {
             isOlderCopy = true;
             damaged("an older copy: " + other.path + " has seen a later start of this node");
         }
@@ -250,7 +254,7 @@ final class StoppedNode implements AutoCloseable {
                 stores.stream()
                         .limit(1)
                         .map(store -> store.positions().get(group.value()))
-                        .anyMatch(position -> position != null && !position.isVoid());
+                        .anyMatch(position -> position != null && !position.isNoStore());
         boolean remembers = group.value() > lastGroupLost || hasItems;
         return nodeId().filter(_ -> isLogSound && !isOlderCopy && !wasDropped && remembers);
     }
@@ -276,7 +280,7 @@ final class StoppedNode implements AutoCloseable {
     }
 
     Optional<UUID> clusterId() {
-        return genesis.map(Genesis::clusterId);
+        return genesis.map(InitialCluster::clusterId);
     }
 
     List<Finding> findings() {
@@ -289,7 +293,9 @@ final class StoppedNode implements AutoCloseable {
         genesis.flatMap(it -> nodeId().flatMap(it::nameOf))
                 .ifPresent(name -> facts.add("node " + name));
         identity.ifPresent(it -> facts.add("feature level " + it.level()));
-        facts.add(Shown.counted(logs().stream().filter(NodeLogs.Log::isHosted).count(), "replica"));
+        facts.add(
+                DisplayText.counted(
+                        logs().stream().filter(NodeLogs.Log::isHosted).count(), "replica"));
         return path + ": " + String.join(", ", facts);
     }
 

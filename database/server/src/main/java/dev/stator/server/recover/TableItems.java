@@ -1,6 +1,6 @@
 package dev.stator.server.recover;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.format.StoredItem;
@@ -108,7 +108,7 @@ final class TableItems {
                             "the items may be stale, because other nodes may have later writes of %d of %s%s"
                                     .formatted(
                                             unconfirmed,
-                                            Shown.counted(pieces.size(), "partition"),
+                                            DisplayText.counted(pieces.size(), "partition"),
                                             count == 0
                                                     ? ""
                                                     : "; the newest item here was written at "

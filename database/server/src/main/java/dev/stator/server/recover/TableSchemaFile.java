@@ -27,9 +27,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Writes a table's {@code schema.json}. Its member {@code Table} is a CreateTable request, with the
- * specifications of time to live and point-in-time recovery added. Its member {@code Stream} has
- * the label, the tags and the policy of an enabled stream.
+ * Writes a table's {@code schema.json}. Its member {@code PowerOffTable} is a CreateTable request,
+ * with the specifications of time to live and point-in-time recovery added. Its member {@code
+ * Stream} has the label, the tags and the policy of an enabled stream.
  */
 final class TableSchemaFile {
     static final String NAME = "schema.json";
@@ -168,7 +168,7 @@ final class TableSchemaFile {
         if (settings.storage().tableClass() != null) {
             request.put("TableClass", settings.storage().tableClass().name());
         }
-        String keyArn = settings.storage().encryption().settled().keyArn();
+        String keyArn = settings.storage().encryption().withChangeApplied().keyArn();
         if (keyArn != null) {
             request.putObject("SSESpecification")
                     .put("Enabled", true)

@@ -1,6 +1,6 @@
 package dev.stator.server.recover;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.Credential;
 import java.io.BufferedReader;
@@ -43,7 +43,7 @@ public record TargetCluster(
                 && flags.stream().anyMatch(it -> it.startsWith("--profile="))) {
             throw new ConfigException(
                     "--profile has the key of one account; choose one of %s with --account, or give --credentials"
-                            .formatted(Shown.names(accounts)));
+                            .formatted(DisplayText.names(accounts)));
         }
         Map<String, Map<String, String>> keys = new TreeMap<>();
         for (String account : accounts) {

@@ -3,7 +3,7 @@ package dev.stator.server.recover;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.startup.launch.StartFailures;
 import java.io.BufferedReader;
@@ -214,7 +214,8 @@ public final class VerifyState implements AutoCloseable {
         try {
             UUID id = idOf(name);
             if (values.size() >= NAMES_MAX && !values.containsKey(id)) {
-                throw new IOException(path + " has " + Shown.counted(NAMES_MAX, "checkpoint"));
+                throw new IOException(
+                        path + " has " + DisplayText.counted(NAMES_MAX, "checkpoint"));
             }
             values.put(id, value);
             String line = lineOf(id.toString(), value);

@@ -2,13 +2,13 @@ package dev.stator.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Outage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class OutageWatchTest {
-    private final Map<Silence, Silence> longest = new LinkedHashMap<>();
+    private final Map<Outage, Outage> longest = new LinkedHashMap<>();
     private final OutageWatch watch = new OutageWatch(each -> longest.put(each.beginning(), each));
 
     private void look(int... shares) {
@@ -25,10 +25,10 @@ class OutageWatchTest {
 
     @Test
     void anOutageBeginsBeforeItIsNoticedAndHasNoGaps() {
-        look(5, 5, Silence.WHOLE, Silence.WHOLE, 0);
+        look(5, 5, Outage.ALL_PARTITIONS, Outage.ALL_PARTITIONS, 0);
         assertThat(longest.values())
                 .containsExactly(
-                        new Silence(400, 1_250, Silence.Cause.LEADERLESS, 5),
-                        new Silence(1_250, 1_750, Silence.Cause.NOT_READY));
+                        new Outage(400, 1_250, Outage.Cause.LEADERLESS, 5),
+                        new Outage(1_250, 1_750, Outage.Cause.NOT_READY));
     }
 }

@@ -16,7 +16,7 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
 import dev.stator.replication.NodeId;
 import dev.stator.router.metering.Resource;
 import dev.stator.server.roles.runtime.ProcessMeter;
@@ -60,7 +60,7 @@ class ProcessMetricsTest {
                         0,
                         List.of(),
                         List.of(),
-                        new TableSlice(TableSlice.START, TableSlice.END, all));
+                        new TablePage(TablePage.START, TablePage.END, all));
         memDs.receive(new Envelope(Address.admin(NODE), Address.memDs(NODE), push), 0);
 
         List<TableDescriptor> shown =

@@ -2,8 +2,8 @@ package dev.stator.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.protocol.alarms.AlarmBook;
 import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.AlarmRegistry;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.router.metering.MetricHistory;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ class ReadingPaceTest {
 
     private void watch(int replicas, int seconds, IntPredicate lacksLeader) {
         ReadingPace pace = new ReadingPace();
-        AlarmBook book = new AlarmBook();
+        AlarmRegistry book = new AlarmRegistry();
         List<Condition> found = List.of();
         for (int second = 0; second < seconds; second++) {
             if (second % MetricHistory.FINEST_STEP_SECONDS == 0 && pace.nextStep()) {

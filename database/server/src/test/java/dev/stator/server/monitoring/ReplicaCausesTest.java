@@ -2,8 +2,8 @@ package dev.stator.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.protocol.alarms.AlarmBook;
 import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.AlarmRegistry;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
@@ -134,7 +134,7 @@ class ReplicaCausesTest {
 
     /** Returns the alarms that fire within ten minutes. */
     private static Set<String> fired(IntFunction<Scene> scenes) {
-        AlarmBook book = new AlarmBook();
+        AlarmRegistry book = new AlarmRegistry();
         Set<String> fired = new LinkedHashSet<>();
         List<Condition> reading = List.of();
         for (int second = 0; second < 600; second++) {
@@ -147,7 +147,7 @@ class ReplicaCausesTest {
             }
             List<Condition> all = new ArrayList<>(reading);
             hearing.names(false)
-                    .forEach(node -> all.add(new Condition(AlarmKind.NODE_UNHEARD, node, "")));
+                    .forEach(node -> all.add(new Condition(AlarmKind.NODE_UNREACHABLE, node, "")));
             book.update(all, 0, second * 1_000L).forEach(alarm -> fired.add(alarm.name()));
         }
         return fired;

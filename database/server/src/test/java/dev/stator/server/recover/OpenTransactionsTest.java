@@ -16,7 +16,7 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.EncodedCommand;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OpenTransactionsTest {
     private static final long LEDGER = 3;
     private static final TransactionId ID = new TransactionId(1, 2);
-    private static final TransactionMark MARK = new TransactionMark(ID, "token", 5_000_000);
+    private static final TransactionIntent MARK = new TransactionIntent(ID, "token", 5_000_000);
     private static final PlacementKey KEY = key("x");
 
     @TempDir private Path root;

@@ -48,7 +48,7 @@ final class WrittenDirectory implements AutoCloseable {
     WrittenDirectory(Path path, int node) throws IOException {
         UUID id = new UUID(1, node);
         disk = FileDisk.open(path);
-        NodeIdentity.openOrMint(disk, id).markInitialized(disk);
+        NodeIdentity.openOrCreate(disk, id).markInitialized(disk);
         wal = SharedWal.create(disk.subdirectory("wal"), id, new WalOptions(16 << 10, 0, 4 << 10));
         store =
                 RocksPartitionStore.create(
@@ -125,7 +125,7 @@ final class WrittenDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (disk) {
-            wal.settle();
+            wal.writeSyncPoint();
             wal.close();
             store.close();
         }

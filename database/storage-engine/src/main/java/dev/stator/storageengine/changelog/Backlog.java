@@ -21,30 +21,30 @@ import java.util.function.Consumer;
  * <p>A member that finds a gap gets a snapshot, and an index is repaired. So all files go where one
  * cannot be written, or the disk is full, and the node goes on.
  *
- * <p>Entries are kept and read by any thread; {@link #tidy} and {@link #close} have one owner.
+ * <p>Entries are kept and read by any thread; {@link #cleanUp} and {@link #close} have one owner.
  */
 public final class Backlog implements AutoCloseable {
     /**
-     * Of entries that wait in memory for the next {@link #tidy}. They come out of the logs, all of
-     * which may be cut at once; and these are cut no further than the store has flushed.
+     * Of entries that wait in memory for the next {@link #cleanUp}. They come out of the logs, all
+     * of which may be cut at once; and these are cut no further than the store has flushed.
      */
     static final long UNFLUSHED_BYTES_MAX = 2 * Limits.DEFAULT.allLogsBytes();
 
-    private static final String GIVEN_UP = "the backlog for lagging replicas is deleted: ";
+    private static final String DELETED_MESSAGE = "the backlog for lagging replicas is deleted: ";
 
     private final ChangeLog files;
     private final ChangeLog streams;
     private final Consumer<String> onLoss;
     private final AtomicLong unflushedBytes = new AtomicLong();
 
-    /** What the budget had left at the last {@link #tidy}. */
-    private volatile long roomBytes;
+    /** What the budget had left at the last {@link #cleanUp}. */
+    private volatile long availableBytes;
 
     private Backlog(ChangeLog files, ChangeLog streams, Consumer<String> onLoss) {
         this.files = files;
         this.streams = streams;
         this.onLoss = onLoss;
-        this.roomBytes = streams.roomBytes() - files.sizeBytes();
+        this.availableBytes = streams.availableBytes() - files.sizeBytes();
     }
 
     /**
@@ -78,7 +78,7 @@ public final class Backlog implements AutoCloseable {
         try {
             files = ChangeLog.open(disk, series, options, onLoss);
         } catch (IOException e) {
-            onLoss.accept(GIVEN_UP + e.getMessage());
+            onLoss.accept(DELETED_MESSAGE + e.getMessage());
             new ChangeFiles(disk).deleteAll();
             files = ChangeLog.open(disk, series, options, onLoss);
         }
@@ -91,16 +91,16 @@ public final class Backlog implements AutoCloseable {
     /** Takes entries of a group, in their order; false, and none is taken, without room. */
     public boolean keep(GroupId group, List<LogEntry> entries, long nowMillis) {
         long bytes = LogEntry.sizeBytes(entries);
-        if (unflushedBytes.get() + bytes > Math.min(roomBytes, UNFLUSHED_BYTES_MAX)) {
+        if (unflushedBytes.get() + bytes > Math.min(availableBytes, UNFLUSHED_BYTES_MAX)) {
             return false;
         }
-        entries.forEach(entry -> files.give(group, entry, nowMillis));
+        entries.forEach(entry -> files.add(group, entry, nowMillis));
         unflushedBytes.addAndGet(bytes);
         return true;
     }
 
     public boolean has(GroupId group) {
-        return files.given().knows(group.value());
+        return files.buffer().knows(group.value());
     }
 
     /** Reads what there is of a group behind one LSN and up to another. */
@@ -123,18 +123,18 @@ public final class Backlog implements AutoCloseable {
      *     below zero where it is full
      * @throws IOException where files cannot even be deleted
      */
-    public void tidy(long nowMillis, long spareBytes) throws IOException {
+    public void cleanUp(long nowMillis, long spareBytes) throws IOException {
         write(spareBytes, OptionalLong.of(nowMillis));
     }
 
-    /** Writes what was taken, as {@link #tidy} does, and needs no room for sealing a file. */
+    /** Writes what was taken, as {@link #cleanUp} does, and needs no room for sealing a file. */
     public void flush(long spareBytes) throws IOException {
         if (!files.isFlushed()) {
             write(spareBytes, OptionalLong.empty());
         }
     }
 
-    private void write(long spareBytes, OptionalLong tidiedAtMillis) throws IOException {
+    private void write(long spareBytes, OptionalLong cleanUpAtMillis) throws IOException {
         long flushedBytes = unflushedBytes.get();
         boolean diskIsFull = spareBytes < 2 * flushedBytes; // A file is sealed by a copy.
         if (diskIsFull) {
@@ -142,16 +142,16 @@ public final class Backlog implements AutoCloseable {
         } else {
             try {
                 files.flush();
-                if (tidiedAtMillis.isPresent()) {
-                    files.tidy(tidiedAtMillis.getAsLong(), _ -> false);
+                if (cleanUpAtMillis.isPresent()) {
+                    files.cleanUp(cleanUpAtMillis.getAsLong(), _ -> false);
                 }
-                files.shrinkTo(streams.roomBytes());
+                files.shrinkTo(streams.availableBytes());
             } catch (IOException e) {
-                onLoss.accept(GIVEN_UP + e.getMessage());
+                onLoss.accept(DELETED_MESSAGE + e.getMessage());
                 files.discard();
             }
         }
-        roomBytes = diskIsFull ? 0 : streams.roomBytes() - files.sizeBytes();
+        availableBytes = diskIsFull ? 0 : streams.availableBytes() - files.sizeBytes();
         unflushedBytes.addAndGet(-flushedBytes);
     }
 

@@ -17,7 +17,7 @@ final class BlockIndex {
     private static final int LONGS = BLOCK_BYTES / Long.BYTES;
     private static final int AFTER = 1;
     private static final int LAST = 2;
-    private static final int PLACE = 3;
+    private static final int EXTENT = 3;
 
     private final long[] blocks;
 
@@ -46,7 +46,7 @@ final class BlockIndex {
             blocks[used] = block.group();
             blocks[used + AFTER] = block.afterLsn();
             blocks[used + LAST] = block.lastLsn();
-            blocks[used + PLACE] = block.offset() << Integer.SIZE | block.length();
+            blocks[used + EXTENT] = block.offset() << Integer.SIZE | block.length();
             used += LONGS;
         }
 
@@ -73,13 +73,13 @@ final class BlockIndex {
 
     Block block(int number) {
         int at = number * LONGS;
-        long place = blocks[at + PLACE];
+        long extent = blocks[at + EXTENT];
         return new Block(
                 blocks[at],
                 blocks[at + AFTER],
                 blocks[at + LAST],
-                place >>> Integer.SIZE,
-                (int) place);
+                extent >>> Integer.SIZE,
+                (int) extent);
     }
 
     long group(int number) {

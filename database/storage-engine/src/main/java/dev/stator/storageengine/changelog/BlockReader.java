@@ -3,7 +3,7 @@ package dev.stator.storageengine.changelog;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.LogEntry;
 import dev.stator.storageengine.changelog.BlockIndex.Block;
-import dev.stator.storageengine.changelog.RecordFormat.Found;
+import dev.stator.storageengine.changelog.RecordFormat.StoredHead;
 import dev.stator.storageengine.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,28 +16,28 @@ final class BlockReader {
     private BlockReader() {}
 
     /** The entries, or the mark that the block stands for; null where it is damaged. */
-    static @Nullable List<KeptEntry> read(DiskFile file, RecordFormat format, Block block)
+    static @Nullable List<ChangeLogEntry> read(DiskFile file, RecordFormat format, Block block)
             throws IOException {
         ByteBuffer bytes = ChangeFile.read(file, block.offset(), block.length());
-        Found found = format.head(bytes, 0, block.offset());
+        StoredHead found = format.head(bytes, 0, block.offset());
         if (found == null
                 || found.bodyBytes() != block.length() - RecordFormat.HEAD_BYTES
-                || !format.isWhole(found, bytes, RecordFormat.HEAD_BYTES)) {
+                || !format.isIntact(found, bytes, RecordFormat.HEAD_BYTES)) {
             return null;
         }
         bytes.position(RecordFormat.HEAD_BYTES);
         if (!bytes.hasRemaining()) {
-            return List.of(KeptEntry.mark(block.lastLsn(), found.head().newestMillis()));
+            return List.of(ChangeLogEntry.gapMarker(block.lastLsn(), found.head().newestMillis()));
         }
         return entries(bytes, block.afterLsn());
     }
 
-    private static List<KeptEntry> entries(ByteBuffer bytes, long blockAfterLsn) {
-        List<KeptEntry> entries = new ArrayList<>();
+    private static List<ChangeLogEntry> entries(ByteBuffer bytes, long blockAfterLsn) {
+        List<ChangeLogEntry> entries = new ArrayList<>();
         long afterLsn = blockAfterLsn;
         Ballot ballot = Ballot.NONE;
         while (bytes.hasRemaining()) {
-            KeptEntry kept = EntryFormat.take(bytes, afterLsn, ballot);
+            ChangeLogEntry kept = EntryFormat.take(bytes, afterLsn, ballot);
             LogEntry entry = kept.entry();
             if (entry != null) {
                 ballot = entry.ballot();

@@ -30,10 +30,10 @@ record ChangeFile(
     /**
      * A file that is sealed never changes; another one grows by sections.
      *
-     * @param healed whether it is one of the {@link HealedFiles}, all of which are sealed
+     * @param repaired whether it is one of the {@link RepairedFiles}, all of which are sealed
      */
-    record Name(long number, boolean sealed, boolean healed) implements Comparable<Name> {
-        private static final String HEALED_SUFFIX = ".healed";
+    record Name(long number, boolean sealed, boolean repaired) implements Comparable<Name> {
+        private static final String REPAIRED_SUFFIX = ".healed";
         private static final String SEALED_SUFFIX = ".sealed";
         private static final String OPEN_SUFFIX = ".open";
         private static final String UNFINISHED_SUFFIX = ".new";
@@ -43,8 +43,8 @@ record ChangeFile(
             this(number, sealed, false);
         }
 
-        private static String suffix(boolean sealed, boolean healed) {
-            return healed ? HEALED_SUFFIX : sealed ? SEALED_SUFFIX : OPEN_SUFFIX;
+        private static String suffix(boolean sealed, boolean repaired) {
+            return repaired ? REPAIRED_SUFFIX : sealed ? SEALED_SUFFIX : OPEN_SUFFIX;
         }
 
         static boolean isUnfinished(String file) {
@@ -53,15 +53,15 @@ record ChangeFile(
 
         /** Fails where no such file belongs to a change log. */
         static Name parse(String file) throws IOException {
-            boolean healed = file.endsWith(HEALED_SUFFIX);
-            boolean sealed = healed || file.endsWith(SEALED_SUFFIX);
-            int end = file.length() - suffix(sealed, healed).length();
+            boolean repaired = file.endsWith(REPAIRED_SUFFIX);
+            boolean sealed = repaired || file.endsWith(SEALED_SUFFIX);
+            int end = file.length() - suffix(sealed, repaired).length();
             try {
                 Name name =
                         new Name(
                                 Long.parseLong(file.substring(0, Math.max(0, end))),
                                 sealed,
-                                healed);
+                                repaired);
                 if (name.toString().equals(file)) {
                     return name;
                 }
@@ -85,7 +85,7 @@ record ChangeFile(
             String digits = Long.toString(number);
             return "0".repeat(Math.max(0, DIGITS - digits.length()))
                     + digits
-                    + suffix(sealed, healed);
+                    + suffix(sealed, repaired);
         }
 
         /** The format of its records. */
@@ -146,8 +146,8 @@ record ChangeFile(
      */
     static boolean read(DiskFile file, long offset, ByteBuffer target)
             throws ClosedChannelException {
-        boolean whole = readsAll(file, target.clear(), offset);
-        int end = whole ? target.capacity() : 0;
+        boolean isComplete = readsAll(file, target.clear(), offset);
+        int end = isComplete ? target.capacity() : 0;
         while (end < target.capacity()) {
             int at = end;
             int inPage = (int) ((offset + at) % DiskFile.PAGE_BYTES);
@@ -158,7 +158,7 @@ record ChangeFile(
             }
         }
         target.clear();
-        return whole;
+        return isComplete;
     }
 
     private static boolean readsAll(DiskFile file, ByteBuffer target, long offset)

@@ -26,29 +26,29 @@ final class ChangeFiles {
     }
 
     /** The next block of a reader, in a file that is open. */
-    record Located(Block block, OpenFile file) {}
+    record LocatedBlock(Block block, FileHandle file) {}
 
-    record OpenFile(ChangeFile.Name name, DiskFile file) {}
+    record FileHandle(ChangeFile.Name name, DiskFile file) {}
 
     /**
      * Finds the group's first block that reaches beyond an LSN; null where there is none.
      *
      * @param open the file that the reader has open; closed here if the block is in another one
      */
-    synchronized @Nullable Located locate(long group, long lsn, @Nullable OpenFile open)
+    synchronized @Nullable LocatedBlock locate(long group, long lsn, @Nullable FileHandle open)
             throws IOException {
         for (ChangeFile file : files) {
             int number = file.index().firstBeyond(group, lsn);
             if (number >= 0) {
                 Block block = file.index().block(number);
                 if (open != null && open.name().equals(file.name())) {
-                    return new Located(block, open);
+                    return new LocatedBlock(block, open);
                 }
                 DiskFile opened = openKnown(file.name());
                 if (open != null) {
                     open.file().close();
                 }
-                return new Located(block, new OpenFile(file.name(), opened));
+                return new LocatedBlock(block, new FileHandle(file.name(), opened));
             }
         }
         return null;
@@ -149,7 +149,7 @@ final class ChangeFiles {
     }
 
     /** Whether a file behind the given one has blocks of the group. */
-    synchronized boolean hasBehind(ChangeFile file, long group) {
+    synchronized boolean hasLaterFile(ChangeFile file, long group) {
         return files.stream()
                 .anyMatch(other ->
                         other.name().compareTo(file.name()) > 0 && other.index().has(group));

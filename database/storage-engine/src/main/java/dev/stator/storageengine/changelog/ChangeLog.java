@@ -44,13 +44,13 @@ import org.slf4j.LoggerFactory;
  * missing, whatever the reason: a file deleted with age, a damaged block, a snapshot in the place
  * of entries. Before the last file goes that knows a group, a mark with its last LSN is written
  * into the newest. No chain shows that its own end is lost; a replica's checkpoint in the WAL does,
- * and the replica then calls {@link #begins}. Entries from other nodes fill such gaps; they are in
- * {@link HealedFiles}.
+ * and the replica then calls {@link #beginAt}. Entries from other nodes fill such gaps; they are in
+ * {@link RepairedFiles}.
  *
  * <h2>Threads</h2>
  *
  * Entries are given and read by any thread; those of a group are given by one, in their order.
- * {@link #flush}, {@link #tidy} and {@link #close} have one owner. After a failed write or sync
+ * {@link #flush}, {@link #cleanUp} and {@link #close} have one owner. After a failed write or sync
  * only a new process, which reads the files again, may go on.
  *
  * <p>In memory are the entries that are not flushed, {@value BlockIndex#BLOCK_BYTES} bytes for each
@@ -67,15 +67,17 @@ public final class ChangeLog implements AutoCloseable {
     private final ChangeLogOptions options;
     private final Consumer<String> onLoss;
     private final ChangeFiles files;
-    private final HealedFiles healed;
-    private final Healing healing;
-    private final GivenEntries given = new GivenEntries();
-    private final Damage damage;
+    private final RepairedFiles repaired;
+    private final GapRepair repair;
+    private final EntryBuffer buffer = new EntryBuffer();
+    private final DamagedBlocks damage;
     private final AtomicLong filesOverBudget = new AtomicLong();
 
     // ---- Of the owner
 
-    /** Files that lack blocks of which nothing is known any more; see {@link #mend}. */
+    /**
+     * Files that lack blocks of which nothing is known any more; see {@link #salvageIncomplete}.
+     */
     private final List<ChangeFile> incomplete = new ArrayList<>();
 
     /** The file that grows, and its handle; null until there is something to write. */
@@ -91,9 +93,9 @@ public final class ChangeLog implements AutoCloseable {
         this.options = options;
         this.onLoss = onLoss;
         this.files = new ChangeFiles(disk);
-        this.healed = new HealedFiles(files, node);
-        this.damage = new Damage(files, healed, node, onLoss);
-        this.healing = new Healing(this, new DeletedEntries(disk, node));
+        this.repaired = new RepairedFiles(files, node);
+        this.damage = new DamagedBlocks(files, repaired, node, onLoss);
+        this.repair = new GapRepair(this, new DeletedEntries(disk, node));
     }
 
     /**
@@ -130,7 +132,7 @@ public final class ChangeLog implements AutoCloseable {
             if (ChangeFile.Name.isUnfinished(file)) {
                 disk.delete(file);
             } else if (file.equals(DeletedEntries.FILE)) {
-                healing.deleted().load();
+                repair.deleted().load();
             } else {
                 names.add(ChangeFile.Name.parse(file));
             }
@@ -141,11 +143,11 @@ public final class ChangeLog implements AutoCloseable {
         }
         for (ChangeFile.Name name : names) {
             lastNumber = name.number();
-            if (name.healed()) {
-                loadHealed(name);
+            if (name.repaired()) {
+                loadRepaired(name);
             }
         }
-        names.removeIf(ChangeFile.Name::healed);
+        names.removeIf(ChangeFile.Name::repaired);
         for (ChangeFile.Name name : names) {
             if (!name.sealed() && names.contains(new ChangeFile.Name(name.number(), true))) {
                 deleteReplaced(name);
@@ -154,20 +156,20 @@ public final class ChangeLog implements AutoCloseable {
             }
         }
         for (ChangeFile file : files.all()) {
-            file.index().lastLsns().forEach(given::restore);
+            file.index().lastLsns().forEach(buffer::restore);
         }
     }
 
-    private FileScan.Result scan(ChangeFile.Name name) throws IOException {
+    private FileScan.Contents scan(ChangeFile.Name name) throws IOException {
         try (DiskFile file = disk.open(name.toString())) {
             return FileScan.scan(file, name, name.format(node));
         }
     }
 
-    private void loadHealed(ChangeFile.Name name) throws IOException {
-        FileScan.Result found = scan(name);
+    private void loadRepaired(ChangeFile.Name name) throws IOException {
+        FileScan.Contents found = scan(name);
         if (found.clean()) {
-            healed.add(found.file());
+            repaired.add(found.file());
         } else {
             onLoss.accept(name + " is damaged, and its changes are copied from other nodes again");
             disk.delete(name.toString());
@@ -176,8 +178,8 @@ public final class ChangeLog implements AutoCloseable {
 
     /** Deletes a file that was sealed just before a crash. */
     private void deleteReplaced(ChangeFile.Name name) throws IOException {
-        FileScan.Result open = scan(name);
-        FileScan.Result sealed = scan(new ChangeFile.Name(name.number(), true));
+        FileScan.Contents open = scan(name);
+        FileScan.Contents sealed = scan(new ChangeFile.Name(name.number(), true));
         if (open.clean() && sealed.clean()) {
             checkReplaces(sealed.file(), open.file());
         }
@@ -193,7 +195,7 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     private void load(ChangeFile.Name name, boolean isNewest) throws IOException {
-        FileScan.Result found = scan(name);
+        FileScan.Contents found = scan(name);
         if (found.tornBytes() > 0) {
             LOG.info("{}: cut {} bytes of an unfinished write off", name, found.tornBytes());
         }
@@ -217,9 +219,9 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /**
-     * Whether the files tell all that was ever flushed. Where not, {@link #begins} is to be called
+     * Whether the files tell all that was ever flushed. Where not, {@link #beginAt} is to be called
      * for every group of the node, with the LSN from which on its entries are given again, and then
-     * {@link #mend}.
+     * {@link #salvageIncomplete}.
      */
     public boolean isComplete() {
         return incomplete.isEmpty();
@@ -229,7 +231,7 @@ public final class ChangeLog implements AutoCloseable {
      * Takes what is whole out of damaged files, which are the only witnesses that something is
      * missing: so first what was said of that is made durable. To be called before anybody reads.
      */
-    public void mend() throws IOException {
+    public void salvageIncomplete() throws IOException {
         flush();
         try {
             for (ChangeFile file : incomplete) {
@@ -248,16 +250,16 @@ public final class ChangeLog implements AutoCloseable {
     // ---- Entries
 
     /** Takes the next entry of a group; nothing happens where it was given before. */
-    public void give(GroupId group, LogEntry entry, long nowMillis) {
-        given.add(group.value(), entry, nowMillis);
+    public void add(GroupId group, LogEntry entry, long nowMillis) {
+        buffer.add(group.value(), entry, nowMillis);
     }
 
     /**
      * What happened to a group up to an LSN was not given here, unless later entries were: its
      * items came as a snapshot.
      */
-    public void begins(GroupId group, long lsn, long nowMillis) {
-        given.begins(group.value(), lsn, nowMillis);
+    public void beginAt(GroupId group, long lsn, long nowMillis) {
+        buffer.beginAt(group.value(), lsn, nowMillis);
     }
 
     /**
@@ -265,26 +267,26 @@ public final class ChangeLog implements AutoCloseable {
      * none.
      */
     public long keptUntilMillis() {
-        OptionalLong unflushed = given.newestMillis();
+        OptionalLong unflushed = buffer.newestMillis();
         if (unflushed.isPresent()) {
             return unflushed.getAsLong() + options.retentionMillis();
         }
         for (ChangeFile file : files.all().reversed()) {
             if (file.index().hasEntries()) {
-                return Math.max(file.newestMillis(), healed.newestMillis())
+                return Math.max(file.newestMillis(), repaired.newestMillis())
                         + options.retentionMillis();
             }
         }
-        return healed.count() == 0 ? 0 : healed.newestMillis() + options.retentionMillis();
+        return repaired.count() == 0 ? 0 : repaired.newestMillis() + options.retentionMillis();
     }
 
-    public HealingPort healing() {
-        return healing;
+    public HealingPort repair() {
+        return repair;
     }
 
     /** The last LSN of each group that was given or begun. */
     public SortedMap<Long, Long> lastLsns() {
-        return given.lastLsns();
+        return buffer.lastLsns();
     }
 
     /**
@@ -298,8 +300,8 @@ public final class ChangeLog implements AutoCloseable {
      */
     public long read(GroupId group, long afterLsn, long toLsn, ChangeVisitor visitor)
             throws IOException {
-        GroupReading.Range range = new GroupReading.Range(afterLsn, toLsn);
-        try (GroupReading reading = new GroupReading(this, group.value(), range, visitor)) {
+        GroupReader.Range range = new GroupReader.Range(afterLsn, toLsn);
+        try (GroupReader reading = new GroupReader(this, group.value(), range, visitor)) {
             return reading.run();
         }
     }
@@ -308,29 +310,29 @@ public final class ChangeLog implements AutoCloseable {
      * Reads every block from the device for its checksum, and returns the names of the damaged
      * files. Any thread may call it.
      *
-     * @param goesOn is told the size of each block that was read; false ends the check
+     * @param shouldContinue is told the size of each block that was read; false ends the check
      */
-    public SortedSet<String> check(IntPredicate goesOn) throws IOException {
-        return damage.checkBlocks(goesOn);
+    public SortedSet<String> check(IntPredicate shouldContinue) throws IOException {
+        return damage.checkBlocks(shouldContinue);
     }
 
-    GivenEntries given() {
-        return given;
+    EntryBuffer buffer() {
+        return buffer;
     }
 
     ChangeFiles files() {
         return files;
     }
 
-    HealedFiles healed() {
-        return healed;
+    RepairedFiles repaired() {
+        return repaired;
     }
 
     UUID node() {
         return node;
     }
 
-    Damage damage() {
+    DamagedBlocks damage() {
         return damage;
     }
 
@@ -342,25 +344,25 @@ public final class ChangeLog implements AutoCloseable {
 
     /** Whether everything that was given is durable. */
     public boolean isFlushed() {
-        return given.isFlushed();
+        return buffer.isFlushed();
     }
 
     /** Makes durable what was given before the call. */
     public void flush() throws IOException {
-        flushGiven();
+        flushBuffer();
         try {
-            OptionalLong healedMillis = healing.write(() -> ++lastNumber);
-            if (healedMillis.isPresent() && roomBytes() < 0) {
-                deleteOld(healedMillis.getAsLong(), _ -> true);
+            OptionalLong repairedMillis = repair.write(() -> ++lastNumber);
+            if (repairedMillis.isPresent() && availableBytes() < 0) {
+                deleteOld(repairedMillis.getAsLong(), _ -> true);
             }
         } catch (IOException e) {
             throw fail(e);
         }
     }
 
-    private void flushGiven() throws IOException {
-        checkSound();
-        SortedMap<Long, List<KeptEntry>> entries = given.unflushed();
+    private void flushBuffer() throws IOException {
+        checkNotFailed();
+        SortedMap<Long, List<ChangeLogEntry>> entries = buffer.unflushed();
         if (entries.isEmpty()) {
             return;
         }
@@ -370,7 +372,7 @@ public final class ChangeLog implements AutoCloseable {
         } catch (IOException e) {
             throw fail(e);
         }
-        given.flushed(entries);
+        buffer.flushed(entries);
     }
 
     /**
@@ -378,10 +380,10 @@ public final class ChangeLog implements AutoCloseable {
      * given: only up to these may the entries be forgotten elsewhere.
      */
     public Map<Long, Long> covered(Map<Long, Long> lsns) {
-        return given.covered(lsns);
+        return buffer.covered(lsns);
     }
 
-    private void append(SortedMap<Long, List<KeptEntry>> entries) throws IOException {
+    private void append(SortedMap<Long, List<ChangeLogEntry>> entries) throws IOException {
         ChangeFile file = newest;
         DiskFile target = writing;
         if (file == null || target == null) {
@@ -400,8 +402,8 @@ public final class ChangeLog implements AutoCloseable {
         int number = file.sections() + 1;
         SectionWriter writer =
                 new SectionWriter(target, file.name().format(node), number, file.sizeBytes());
-        for (Map.Entry<Long, List<KeptEntry>> group : entries.entrySet()) {
-            for (KeptEntry entry : group.getValue()) {
+        for (Map.Entry<Long, List<ChangeLogEntry>> group : entries.entrySet()) {
+            for (ChangeLogEntry entry : group.getValue()) {
                 writer.add(group.getKey(), entry);
             }
         }
@@ -427,8 +429,8 @@ public final class ChangeLog implements AutoCloseable {
      *
      * @param hosted the groups of this node, whose last LSN is remembered for ever
      */
-    public void tidy(long nowMillis, LongPredicate hosted) throws IOException {
-        checkSound();
+    public void cleanUp(long nowMillis, LongPredicate hosted) throws IOException {
+        checkNotFailed();
         try {
             sealIfShortened();
             damage.checkSizes();
@@ -487,12 +489,12 @@ public final class ChangeLog implements AutoCloseable {
         RecordFormat format = file.name().format(node);
         for (int i = 0; i < file.index().size(); i++) {
             Block block = file.index().block(i);
-            List<KeptEntry> entries = BlockReader.read(source, format, block);
+            List<ChangeLogEntry> entries = BlockReader.read(source, format, block);
             if (entries == null) {
                 damage.found(file.name(), block);
-                entries = List.of(KeptEntry.mark(block.lastLsn(), file.oldestMillis()));
+                entries = List.of(ChangeLogEntry.gapMarker(block.lastLsn(), file.oldestMillis()));
             }
-            for (KeptEntry entry : entries) {
+            for (ChangeLogEntry entry : entries) {
                 writer.add(block.group(), entry);
             }
         }
@@ -502,9 +504,9 @@ public final class ChangeLog implements AutoCloseable {
 
     // ---- Deletion
 
-    /** The part of {@link #tidy} that needs next to no room on the disk. */
+    /** The part of {@link #cleanUp} that needs next to no room on the disk. */
     public void deleteOld(long nowMillis, LongPredicate hosted) throws IOException {
-        checkSound();
+        checkNotFailed();
         try {
             List<ChangeFile> last = new ArrayList<>();
             for (ChangeFile file : takeOld(nowMillis)) {
@@ -517,15 +519,15 @@ public final class ChangeLog implements AutoCloseable {
             for (ChangeFile file : last) {
                 groupsEndingIn(file).stream()
                         .filter(hosted::test)
-                        .forEach(group -> given.keepLast(group, nowMillis));
+                        .forEach(group -> buffer.keepLast(group, nowMillis));
             }
             if (!last.isEmpty()) {
-                flushGiven();
+                flushBuffer();
             }
             for (ChangeFile file : last) {
                 delete(file, hosted);
             }
-            healing.noteDeleted(hosted);
+            repair.noteDeleted(hosted);
         } catch (IOException e) {
             throw fail(e);
         }
@@ -533,19 +535,19 @@ public final class ChangeLog implements AutoCloseable {
 
     private List<ChangeFile> takeOld(long nowMillis) throws IOException {
         List<ChangeFile> old = new ArrayList<>();
-        healing.expire(nowMillis);
-        long ownBytes = sizeBytes() - healed.sizeBytes();
+        repair.expire(nowMillis);
+        long ownBytes = sizeBytes() - repaired.sizeBytes();
         for (ChangeFile file : files.all()) {
             boolean isOld = nowMillis - file.newestMillis() >= options.retentionMillis();
             if (!isOld) {
-                healing.trim(ownBytes, file.newestMillis());
+                repair.evict(ownBytes, file.newestMillis());
             }
-            long bytes = ownBytes + healed.sizeBytes();
+            long bytes = ownBytes + repaired.sizeBytes();
             if (!isOld && (!file.name().sealed() || bytes <= options.budgetBytes())) {
                 break;
             }
             if (!isOld) {
-                goesEarly(file);
+                noteEvicted(file);
                 onLoss.accept(
                         "the changes kept take %d MiB of %d: %s goes, whose newest is %d s old"
                                 .formatted(
@@ -558,16 +560,16 @@ public final class ChangeLog implements AutoCloseable {
                 endNewest();
             }
             old.add(file);
-            healing.deleted().add(file);
+            repair.deleted().add(file);
             ownBytes -= file.sizeBytes();
         }
-        healing.trim(ownBytes, Long.MAX_VALUE);
+        repair.evict(ownBytes, Long.MAX_VALUE);
         return old;
     }
 
-    void goesEarly(ChangeFile file) {
+    void noteEvicted(ChangeFile file) {
         filesOverBudget.incrementAndGet();
-        healing.trimmed(file.newestMillis());
+        repair.noteEvicted(file.newestMillis());
     }
 
     /** Those that no later file has. */
@@ -575,7 +577,7 @@ public final class ChangeLog implements AutoCloseable {
         List<Long> groups = new ArrayList<>();
         for (int i = 0; i < file.index().size(); i++) {
             long group = file.index().group(i);
-            if (file.index().isLastOfGroup(i) && !files.hasBehind(file, group)) {
+            if (file.index().isLastOfGroup(i) && !files.hasLaterFile(file, group)) {
                 groups.add(group);
             }
         }
@@ -595,7 +597,7 @@ public final class ChangeLog implements AutoCloseable {
                 file.name().number(),
                 lastNumber);
         files.delete(file);
-        gone.forEach(given::forget);
+        gone.forEach(buffer::forget);
     }
 
     /** Deletes the oldest files until no more than so much is left. */
@@ -616,7 +618,7 @@ public final class ChangeLog implements AutoCloseable {
         Invariants.check(
                 options.budgetBytes() == Long.MAX_VALUE,
                 "only the backlog is discarded, which unlike the streams has no budget of its own");
-        given.clear();
+        buffer.clear();
         incomplete.clear();
         endNewest();
         files.deleteAll();
@@ -624,7 +626,7 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /** What the files leave of the budget; below zero until old ones are deleted. */
-    long roomBytes() {
+    long availableBytes() {
         return options.budgetBytes() - sizeBytes();
     }
 
@@ -633,7 +635,7 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     long sizeBytes() {
-        return files.all().stream().mapToLong(ChangeFile::sizeBytes).sum() + healed.sizeBytes();
+        return files.all().stream().mapToLong(ChangeFile::sizeBytes).sum() + repaired.sizeBytes();
     }
 
     // ----
@@ -641,18 +643,18 @@ public final class ChangeLog implements AutoCloseable {
     public ChangeLogStatus status() {
         List<ChangeFile> all = files.all();
         OptionalLong oldest =
-                Stream.concat(all.stream(), Stream.ofNullable(healed.oldest()))
+                Stream.concat(all.stream(), Stream.ofNullable(repaired.oldest()))
                         .mapToLong(ChangeFile::oldestMillis)
                         .min();
         return new ChangeLogStatus(
                 sizeBytes(),
-                all.size() + healed.count(),
+                all.size() + repaired.count(),
                 oldest,
                 filesOverBudget.get(),
                 damage.count());
     }
 
-    private void checkSound() throws IOException {
+    private void checkNotFailed() throws IOException {
         if (failure != null) {
             throw new IOException("the change log has failed before", failure);
         }

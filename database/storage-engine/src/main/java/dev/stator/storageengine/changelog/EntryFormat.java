@@ -45,7 +45,7 @@ final class EntryFormat {
     }
 
     /** Takes the next entry of a block whose checksum was found right. */
-    static KeptEntry take(ByteBuffer source, long afterLsn, Ballot before) {
+    static ChangeLogEntry take(ByteBuffer source, long afterLsn, Ballot before) {
         int flags = source.get();
         long lsn = source.getLong();
         long writtenMillis = source.getLong();
@@ -57,7 +57,7 @@ final class EntryFormat {
         }
         source.get(payload);
         LogEntry entry = new LogEntry(lsn, ballot, kind(flags & ~SAME_BALLOT & 0xFF), payload);
-        return new KeptEntry(afterLsn, lsn, entry, writtenMillis);
+        return new ChangeLogEntry(afterLsn, lsn, entry, writtenMillis);
     }
 
     private static int code(LogEntry.Kind kind) {

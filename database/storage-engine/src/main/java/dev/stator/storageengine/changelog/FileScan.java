@@ -3,9 +3,9 @@ package dev.stator.storageengine.changelog;
 import static dev.stator.storageengine.changelog.RecordFormat.HEAD_BYTES;
 
 import dev.stator.storageengine.changelog.BlockIndex.Block;
-import dev.stator.storageengine.changelog.RecordFormat.Found;
 import dev.stator.storageengine.changelog.RecordFormat.Head;
 import dev.stator.storageengine.changelog.RecordFormat.Kind;
+import dev.stator.storageengine.changelog.RecordFormat.StoredHead;
 import dev.stator.storageengine.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,18 +39,18 @@ final class FileScan {
     private long windowStart;
 
     /** By number. */
-    private final SortedMap<Integer, Section> sections = new TreeMap<>();
+    private final SortedMap<Integer, ScannedSection> sections = new TreeMap<>();
 
     /** Everything up to this section was synced. */
     private int syncedSection;
 
-    private boolean hasHoles;
+    private boolean hasSkippedBytes;
 
     /** The device has failed to read a part, which no unfinished write does. */
     private boolean unreadable;
 
     /** What was found of a section. */
-    private static final class Section {
+    private static final class ScannedSection {
         /** By offset. */
         private final SortedMap<Long, Block> blocks = new TreeMap<>();
 
@@ -73,7 +73,7 @@ final class FileScan {
      * @param complete all blocks are known that were ever durable
      * @param tornBytes the size of what was cut off
      */
-    record Result(ChangeFile file, boolean clean, boolean complete, long tornBytes) {}
+    record Contents(ChangeFile file, boolean clean, boolean complete, long tornBytes) {}
 
     private FileScan(DiskFile file, RecordFormat format, boolean sealed) throws IOException {
         this.file = file;
@@ -82,22 +82,22 @@ final class FileScan {
         this.size = file.size();
     }
 
-    static Result scan(DiskFile file, ChangeFile.Name name, RecordFormat format)
+    static Contents scan(DiskFile file, ChangeFile.Name name, RecordFormat format)
             throws IOException {
         ChangeFile.checkVersion(file);
         FileScan scan = new FileScan(file, format, name.sealed());
         ChangeFile indexed = name.sealed() ? scan.byIndex(name) : null;
-        return indexed != null ? new Result(indexed, true, true, 0) : scan.byRecords(name);
+        return indexed != null ? new Contents(indexed, true, true, 0) : scan.byRecords(name);
     }
 
     /** Null where the end of the file or its index is damaged. */
     private @Nullable ChangeFile byIndex(ChangeFile.Name name) throws IOException {
-        Found end = headAt(size - HEAD_BYTES);
+        StoredHead end = headAt(size - HEAD_BYTES);
         if (end == null || end.head().kind() != Kind.SYNCED) {
             return null;
         }
         long offset = end.head().group();
-        Found found = headAt(offset);
+        StoredHead found = headAt(offset);
         ByteBuffer body = found == null ? null : bodyOf(found, offset);
         if (body == null) {
             return null;
@@ -109,11 +109,11 @@ final class FileScan {
 
     // ---- Records
 
-    private Result byRecords(ChangeFile.Name name) throws IOException {
+    private Contents byRecords(ChangeFile.Name name) throws IOException {
         long offset = ChangeFile.HEADER_BYTES;
         int section = 1;
         while (offset < size) {
-            Found found = headAt(offset);
+            StoredHead found = headAt(offset);
             if (found == null) {
                 long next = nextRecord(offset + 1);
                 if (next < 0) {
@@ -131,19 +131,19 @@ final class FileScan {
     }
 
     private void skip(int number, long bytes) {
-        Section section = section(number);
-        hasHoles = true;
+        ScannedSection section = section(number);
+        hasSkippedBytes = true;
         // The index alone is missing.
         section.known |= bytes == HEAD_BYTES + (long) section.heads * BlockIndex.BLOCK_BYTES;
     }
 
-    private Section section(int number) {
-        return sections.computeIfAbsent(number, _ -> new Section());
+    private ScannedSection section(int number) {
+        return sections.computeIfAbsent(number, _ -> new ScannedSection());
     }
 
-    private void take(Found found, long offset) throws IOException {
+    private void take(StoredHead found, long offset) throws IOException {
         Head head = found.head();
-        Section section = section(head.section());
+        ScannedSection section = section(head.section());
         section.newestMillis = Math.max(section.newestMillis, head.newestMillis());
         section.oldestMillis =
                 Math.min(
@@ -176,12 +176,12 @@ final class FileScan {
         }
     }
 
-    private Result result(ChangeFile.Name name, long tornBytes) throws IOException {
+    private Contents result(ChangeFile.Name name, long tornBytes) throws IOException {
         int last = sealed ? 1 : syncedSection;
-        Section unsynced = sections.get(last + 1);
+        ScannedSection unsynced = sections.get(last + 1);
         boolean torn = tornBytes > 0;
         if (unsynced != null) {
-            if (isWhole(unsynced)) {
+            if (isIntact(unsynced)) {
                 last++;
             } else {
                 torn = true;
@@ -192,7 +192,7 @@ final class FileScan {
         long oldest = Long.MAX_VALUE;
         long newest = Long.MIN_VALUE;
         for (int number = 1; number <= last; number++) {
-            Section section = sections.get(number);
+            ScannedSection section = sections.get(number);
             if (section == null) {
                 complete = false;
                 continue;
@@ -203,8 +203,13 @@ final class FileScan {
             newest = Math.max(newest, section.newestMillis);
         }
         boolean clean =
-                last > 0 && last == syncedSection && !torn && !hasHoles && complete && !sealed;
-        return new Result(
+                last > 0
+                        && last == syncedSection
+                        && !torn
+                        && !hasSkippedBytes
+                        && complete
+                        && !sealed;
+        return new Contents(
                 new ChangeFile(name, last, size, index, oldest, newest),
                 clean,
                 complete,
@@ -212,18 +217,18 @@ final class FileScan {
     }
 
     /** Blocks are written in the order of the index. */
-    private static BlockIndex inOrder(Section section) {
+    private static BlockIndex inOrder(ScannedSection section) {
         BlockIndex.Builder index = new BlockIndex.Builder();
         section.blocks.values().forEach(index::add);
         return index.build();
     }
 
-    private boolean isWhole(Section section) throws IOException {
+    private boolean isIntact(ScannedSection section) throws IOException {
         if (!section.ended || !section.known) {
             return false;
         }
         for (Map.Entry<Long, Block> block : section.blocks.entrySet()) {
-            Found found = headAt(block.getKey());
+            StoredHead found = headAt(block.getKey());
             if (found == null || bodyOf(found, block.getKey()) == null) {
                 return false;
             }
@@ -234,18 +239,18 @@ final class FileScan {
     // ---- Bytes
 
     /** The head at an offset whose body ends within the file, or null. */
-    private @Nullable Found headAt(long offset) throws IOException {
+    private @Nullable StoredHead headAt(long offset) throws IOException {
         if (offset < ChangeFile.HEADER_BYTES || !load(offset, HEAD_BYTES, WALK_BYTES)) {
             return null;
         }
-        Found found = format.head(window, (int) (offset - windowStart), offset);
+        StoredHead found = format.head(window, (int) (offset - windowStart), offset);
         return found != null && found.bodyBytes() <= size - offset - HEAD_BYTES ? found : null;
     }
 
     /** The body behind a head, or null where it is damaged. */
-    private @Nullable ByteBuffer bodyOf(Found found, long offset) throws IOException {
+    private @Nullable ByteBuffer bodyOf(StoredHead found, long offset) throws IOException {
         ByteBuffer body = read(offset + HEAD_BYTES, found.bodyBytes());
-        return format.isWhole(found, body, 0) ? body : null;
+        return format.isIntact(found, body, 0) ? body : null;
     }
 
     /** Where the next record begins, at any byte from an offset on; -1 where there is none. */

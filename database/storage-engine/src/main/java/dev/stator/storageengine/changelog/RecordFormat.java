@@ -33,10 +33,10 @@ final class RecordFormat {
     static final int MAGIC = 0x53434C00;
 
     private static final int CHECKSUM_BYTES = 4;
-    private static final int BINDING_BYTES = 32;
+    private static final int PREFIX_BYTES = 32;
 
     private final CRC32C crc = new CRC32C();
-    private final ByteBuffer binding = ByteBuffer.allocate(BINDING_BYTES);
+    private final ByteBuffer checksumPrefix = ByteBuffer.allocate(PREFIX_BYTES);
 
     /** What a record is. */
     enum Kind {
@@ -68,13 +68,14 @@ final class RecordFormat {
             Kind kind, int section, long group, long afterLsn, long lastLsn, long newestMillis) {}
 
     /** A head as found in a file. */
-    record Found(Head head, int bodyBytes, int bodyChecksum) {}
+    record StoredHead(Head head, int bodyBytes, int bodyChecksum) {}
 
     /**
      * @param file unique among those of the node
      */
     RecordFormat(UUID node, long file) {
-        binding.putLong(node.getMostSignificantBits())
+        checksumPrefix
+                .putLong(node.getMostSignificantBits())
                 .putLong(node.getLeastSignificantBits())
                 .putLong(file);
     }
@@ -98,9 +99,9 @@ final class RecordFormat {
     }
 
     private int headChecksum(ByteBuffer buffer, int index, long offset) {
-        binding.putLong(BINDING_BYTES - Long.BYTES, offset);
+        checksumPrefix.putLong(PREFIX_BYTES - Long.BYTES, offset);
         crc.reset();
-        crc.update(binding.clear());
+        crc.update(checksumPrefix.clear());
         crc.update(buffer.slice(index + CHECKSUM_BYTES, HEAD_BYTES - CHECKSUM_BYTES));
         return (int) crc.getValue();
     }
@@ -117,7 +118,7 @@ final class RecordFormat {
     }
 
     /** The head at an index of the buffer, or null where the bytes there are none. */
-    @Nullable Found head(ByteBuffer buffer, int index, long offset) {
+    @Nullable StoredHead head(ByteBuffer buffer, int index, long offset) {
         Kind kind = Kind.of(buffer.get(index + 7));
         if (kind == null
                 || !mayBegin(buffer, index)
@@ -132,11 +133,11 @@ final class RecordFormat {
                         buffer.getLong(index + 28),
                         buffer.getLong(index + 36),
                         buffer.getLong(index + 44));
-        return new Found(head, buffer.getInt(index + 8), buffer.getInt(index + 12));
+        return new StoredHead(head, buffer.getInt(index + 8), buffer.getInt(index + 12));
     }
 
     /** Whether a body is what was written. */
-    boolean isWhole(Found found, ByteBuffer buffer, int index) {
+    boolean isIntact(StoredHead found, ByteBuffer buffer, int index) {
         return bodyChecksum(buffer, index, found.bodyBytes()) == found.bodyChecksum();
     }
 }

@@ -61,7 +61,7 @@ final class SectionWriter {
             BlockIndex index, long indexOffset, long end, long oldestMillis, long newestMillis) {}
 
     /** Appends the next entry of a group, which is the present one or comes after it. */
-    void add(long ofGroup, KeptEntry entry) throws IOException {
+    void add(long ofGroup, ChangeLogEntry entry) throws IOException {
         boolean continues =
                 filling
                         && group == ofGroup

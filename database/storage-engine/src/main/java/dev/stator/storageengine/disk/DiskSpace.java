@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DiskSpace(long freeBytes, long totalBytes) {
     /** What any write needs; a disk with less is full, whatever an error is called. */
-    private static final long NOTHING_BYTES = 64 << 10;
+    private static final long FREE_BYTES_MIN = 64 << 10;
 
     /** Also of a directory that is not there yet. */
     public static DiskSpace of(Path directory) throws IOException {
@@ -53,6 +53,6 @@ public record DiskSpace(long freeBytes, long totalBytes) {
 
     /** The same, where the system may speak another language. */
     public static boolean isExhaustedBy(Throwable failure, Path directory) {
-        return isExhaustedBy(failure) || !mayTake(directory, NOTHING_BYTES);
+        return isExhaustedBy(failure) || !mayTake(directory, FREE_BYTES_MIN);
     }
 }

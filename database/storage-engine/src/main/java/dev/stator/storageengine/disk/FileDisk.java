@@ -232,7 +232,7 @@ public final class FileDisk implements Disk {
         private final String name;
         private final FileChannel channel;
         private final boolean writesAreDurable;
-        private boolean wasCut;
+        private boolean wasTruncated;
 
         ChannelFile(String name, FileChannel channel, boolean writesAreDurable) {
             this.name = name;
@@ -273,17 +273,17 @@ public final class FileDisk implements Disk {
         @Override
         public void truncate(long size) throws IOException {
             channel.truncate(size);
-            wasCut = true;
+            wasTruncated = true;
         }
 
         @Override
         public void sync() throws IOException {
-            if (writesAreDurable && !wasCut) {
+            if (writesAreDurable && !wasTruncated) {
                 return;
             }
             // fdatasync: it includes the size where that changed, and leaves out the time stamps.
             channel.force(false);
-            wasCut = false;
+            wasTruncated = false;
         }
 
         @Override

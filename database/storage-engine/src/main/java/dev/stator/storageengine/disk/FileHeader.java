@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * last 4 bytes a CRC32C of the rest.
  *
  * @param magic says what kind of file it is
- * @param marked means what that kind has it mean
+ * @param flag means what that kind has it mean
  */
-public record FileHeader(long magic, int version, boolean marked, UUID node, long number) {
+public record FileHeader(long magic, int version, boolean flag, UUID node, long number) {
     public static final int BYTES = 64;
 
     private static final int CHECKSUM_AT = BYTES - 4;
 
     public ByteBuffer encode() {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-        bytes.putLong(magic).putInt(version).putInt(marked ? 1 : 0);
+        bytes.putLong(magic).putInt(version).putInt(flag ? 1 : 0);
         bytes.putLong(node.getMostSignificantBits()).putLong(node.getLeastSignificantBits());
         return bytes.putLong(number).putInt(CHECKSUM_AT, checksum(bytes)).clear();
     }

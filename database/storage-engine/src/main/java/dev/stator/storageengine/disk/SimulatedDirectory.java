@@ -47,7 +47,7 @@ final class SimulatedDirectory {
         return directory;
     }
 
-    SimulatedDirectory makeDirectory(String name) throws FileAlreadyExistsException {
+    SimulatedDirectory createDirectory(String name) throws FileAlreadyExistsException {
         if (files.containsKey(name)) {
             throw new FileAlreadyExistsException(name);
         }

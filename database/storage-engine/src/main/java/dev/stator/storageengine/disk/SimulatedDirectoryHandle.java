@@ -74,7 +74,7 @@ final class SimulatedDirectoryHandle implements Disk {
     @Override
     public Disk subdirectory(String name) throws IOException {
         hold.check();
-        return new SimulatedDirectoryHandle(directory.makeDirectory(name), hold, false);
+        return new SimulatedDirectoryHandle(directory.createDirectory(name), hold, false);
     }
 
     @Override

@@ -107,7 +107,7 @@ public final class SimulatedDisk {
     }
 
     /** Cuts a file durably, as a damaged file system might. */
-    public void cut(String path, long size) throws IOException {
+    public void truncate(String path, long size) throws IOException {
         file(path).truncate((int) size);
         file(path).sync();
     }

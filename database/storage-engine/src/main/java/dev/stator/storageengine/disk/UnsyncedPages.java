@@ -15,7 +15,7 @@ final class UnsyncedPages {
     private static final int PAGE_BYTES = DiskFile.PAGE_BYTES;
 
     /** One write in so many takes a page to the device. */
-    private static final int EARLY_WRITE_PART = 8;
+    private static final int EARLY_WRITE_ONE_IN = 8;
 
     private final RandomGenerator random;
     private final TreeMap<Long, byte[]> pages = new TreeMap<>();
@@ -97,7 +97,7 @@ final class UnsyncedPages {
 
     /** Now and then writes one page of a stretch that was just changed. */
     synchronized void writeEarly(DiskFile device, long from, long to) throws IOException {
-        if (to > from && random.nextInt(EARLY_WRITE_PART) == 0) {
+        if (to > from && random.nextInt(EARLY_WRITE_ONE_IN) == 0) {
             writePage(device, random.nextLong(from, to) / PAGE_BYTES);
         }
     }

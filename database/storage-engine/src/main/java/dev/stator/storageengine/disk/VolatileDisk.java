@@ -32,7 +32,7 @@ public final class VolatileDisk implements Disk {
 
     /** A change of names that was not synced. */
     private sealed interface Change {
-        record Name(UnsyncedPages file, String name) implements Change {}
+        record Rename(UnsyncedPages file, String name) implements Change {}
 
         record Remove(UnsyncedPages file) implements Change {}
     }
@@ -76,7 +76,7 @@ public final class VolatileDisk implements Disk {
         UnsyncedPages file = new UnsyncedPages(NAMELESS + created++, random);
         DiskFile device = disk.create(file.deviceName());
         entries.put(name, file);
-        unsynced.add(new Change.Name(file, name));
+        unsynced.add(new Change.Rename(file, name));
         return new OpenFile(name, device, file, Syncs.ALL);
     }
 
@@ -112,7 +112,7 @@ public final class VolatileDisk implements Disk {
     @Override
     public synchronized void rename(String from, String to) throws IOException {
         UnsyncedPages file = existing(from);
-        unsynced.add(new Change.Name(file, to));
+        unsynced.add(new Change.Rename(file, to));
         entries.remove(from);
         entries.put(to, file);
     }
@@ -121,7 +121,7 @@ public final class VolatileDisk implements Disk {
     public synchronized void syncDirectory() throws IOException {
         for (Change change : unsynced) {
             switch (change) {
-                case Change.Name(UnsyncedPages file, String name) -> {
+                case Change.Rename(UnsyncedPages file, String name) -> {
                     disk.rename(file.deviceName(), name);
                     file.renamed(name);
                 }
@@ -159,7 +159,7 @@ public final class VolatileDisk implements Disk {
         private final DiskFile device;
         private final UnsyncedPages file;
         private final Syncs syncs;
-        private boolean wasCut;
+        private boolean wasTruncated;
 
         OpenFile(String name, DiskFile device, UnsyncedPages file, Syncs syncs) throws IOException {
             this.name = name;
@@ -196,14 +196,14 @@ public final class VolatileDisk implements Disk {
         @Override
         public void truncate(long size) throws IOException {
             file.truncate(device, size);
-            wasCut = true;
+            wasTruncated = true;
         }
 
         @Override
         public void sync() throws IOException {
-            if (syncs == Syncs.ALL || wasCut) {
+            if (syncs == Syncs.ALL || wasTruncated) {
                 file.sync(device);
-                wasCut = false;
+                wasTruncated = false;
             }
         }
 

@@ -15,7 +15,7 @@ final class BackgroundRate {
     static final long BYTES_PER_SECOND_MAX = 2L << 30;
 
     /** A flush is that much faster than the writes that fill the next memtable. */
-    private static final int TIMES_WRITTEN = 8;
+    private static final int WRITE_RATE_FACTOR = 8;
 
     /** Writes of so long ago count for 1/e. A member that catches up writes in a burst. */
     private static final double RECENT_SECONDS = 2;
@@ -30,16 +30,16 @@ final class BackgroundRate {
      * RocksDB compacts level 0 from here on. While gets read files, each further one doubles the
      * rate.
      */
-    static final int NEWEST_FILES_DUE = 4;
+    static final int LEVEL0_FILES_DUE = 4;
 
     /** A get that has read a file counts for so long. */
     private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Each further one doubles the rate. */
-    private static final int NEWEST_FILES_CALM = 8;
+    private static final int LEVEL0_FILES_NORMAL = 8;
 
     /** Copies wait from here on, and the rate is the highest. RocksDB slows writes from 20 on. */
-    static final int NEWEST_FILES_MAX = 12;
+    static final int LEVEL0_FILES_MAX = 12;
 
     /** With less room on the disk, what compactions free is needed at once. */
     static final long FREE_BYTES_MIN = 1L << 30;
@@ -48,24 +48,24 @@ final class BackgroundRate {
      * While tombstones or level 0 slow reads down. The upper levels are compacted in seconds at
      * this rate.
      */
-    static final long BYTES_PER_SECOND_HURRIED = 64L << 20;
+    static final long BYTES_PER_SECOND_URGENT = 64L << 20;
 
     /** Long enough for the next flush to come, and for the compactions that follow it. */
-    private static final long HURRY_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long URGENT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** So many deletes within the time of a hurry begin one. */
-    private static final long DELETES_OF_A_HURRY = 10_000;
+    private static final long URGENT_DELETES = 10_000;
 
     /**
      * What a store has to do, and its room for that.
      *
-     * @param newestFiles of level 0, which every read asks
+     * @param level0Files of level 0, which every read asks
      * @param pendingBytes that compactions have to write until all levels have their size
      * @param storedBytes in all files
      * @param freeBytes of the disk
      */
-    record Debt(long newestFiles, long pendingBytes, long storedBytes, long freeBytes) {
-        boolean lacksRoom() {
+    record Debt(long level0Files, long pendingBytes, long storedBytes, long freeBytes) {
+        boolean lacksSpace() {
             return freeBytes < FREE_BYTES_MIN;
         }
     }
@@ -74,13 +74,13 @@ final class BackgroundRate {
     private long writtenAtNanos;
     private long deletes;
     private long deletesSinceNanos;
-    private long hurriedUntilNanos;
+    private long urgentUntilNanos;
     private long readUntilNanos;
 
     BackgroundRate(long nowNanos) {
         writtenAtNanos = nowNanos;
         deletesSinceNanos = nowNanos;
-        hurriedUntilNanos = nowNanos;
+        urgentUntilNanos = nowNanos;
         readUntilNanos = nowNanos;
     }
 
@@ -90,18 +90,18 @@ final class BackgroundRate {
     }
 
     void onDeletes(int count, long nowNanos) {
-        if (nowNanos - deletesSinceNanos > HURRY_NANOS) {
+        if (nowNanos - deletesSinceNanos > URGENT_NANOS) {
             deletes = 0;
             deletesSinceNanos = nowNanos;
         }
         deletes += count;
-        if (count > 0 && deletes >= DELETES_OF_A_HURRY) {
-            hurry(nowNanos);
+        if (count > 0 && deletes >= URGENT_DELETES) {
+            makeUrgent(nowNanos);
         }
     }
 
-    void hurry(long nowNanos) {
-        hurriedUntilNanos = nowNanos + HURRY_NANOS;
+    void makeUrgent(long nowNanos) {
+        urgentUntilNanos = nowNanos + URGENT_NANOS;
     }
 
     void onWrite(long bytes, long nowNanos) {
@@ -117,19 +117,19 @@ final class BackgroundRate {
      * @param flushBytes of a flush under way, which is to take a second, or two beside a compaction
      */
     long bytesPerSecond(Debt debt, long flushBytes, long nowNanos) {
-        if (debt.lacksRoom() || debt.newestFiles() >= NEWEST_FILES_MAX) {
+        if (debt.lacksSpace() || debt.level0Files() >= LEVEL0_FILES_MAX) {
             return BYTES_PER_SECOND_MAX;
         }
         long written = (long) (recentBytes(nowNanos) / RECENT_SECONDS);
         long needed =
-                written * TIMES_WRITTEN
+                written * WRITE_RATE_FACTOR
                         + debt.pendingBytes() / PENDING_SECONDS
                         + debt.storedBytes() / WHOLE_STORE_SECONDS;
-        boolean slowsGets = nowNanos - readUntilNanos < 0 && debt.newestFiles() >= NEWEST_FILES_DUE;
-        long hurried = slowsGets || nowNanos - hurriedUntilNanos < 0 ? BYTES_PER_SECOND_HURRIED : 0;
-        long calm = bounded(Math.max(Math.max(needed, hurried), flushBytes));
-        int calmFiles = slowsGets ? NEWEST_FILES_DUE : NEWEST_FILES_CALM;
-        return bounded(calm << Math.max(0, debt.newestFiles() - calmFiles));
+        boolean slowsGets = nowNanos - readUntilNanos < 0 && debt.level0Files() >= LEVEL0_FILES_DUE;
+        long urgent = slowsGets || nowNanos - urgentUntilNanos < 0 ? BYTES_PER_SECOND_URGENT : 0;
+        long baseRate = bounded(Math.max(Math.max(needed, urgent), flushBytes));
+        int normalFiles = slowsGets ? LEVEL0_FILES_DUE : LEVEL0_FILES_NORMAL;
+        return bounded(baseRate << Math.max(0, debt.level0Files() - normalFiles));
     }
 
     private static long bounded(long bytesPerSecond) {

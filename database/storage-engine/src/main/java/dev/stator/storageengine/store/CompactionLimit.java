@@ -19,7 +19,7 @@ final class CompactionLimit {
     private static final long OUT_OF_REACH_BYTES = 1L << 60;
 
     private final SstFileManager files;
-    private long roomBytes;
+    private long availableBytes;
     private long droppedBytes;
     private boolean isPaused;
 
@@ -27,14 +27,14 @@ final class CompactionLimit {
     CompactionLimit(SstFileManager files, Path directory) {
         this.files = files;
         File[] found = Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0]);
-        roomBytes = directory.toFile().getUsableSpace() / 2;
+        availableBytes = directory.toFile().getUsableSpace() / 2;
         files.setMaxAllowedSpaceUsage(OUT_OF_REACH_BYTES);
-        allowUpTo(Arrays.stream(found).mapToLong(File::length).sum() + roomBytes);
+        allowUpTo(Arrays.stream(found).mapToLong(File::length).sum() + availableBytes);
     }
 
     /** Compactions may write so much from now on. */
-    synchronized void setRoom(long bytes) {
-        roomBytes = bytes;
+    synchronized void setAvailable(long bytes) {
+        availableBytes = bytes;
         apply();
     }
 
@@ -51,7 +51,7 @@ final class CompactionLimit {
     }
 
     private void apply() {
-        allowUpTo(isPaused ? 0 : files.getTotalSize() + roomBytes + droppedBytes);
+        allowUpTo(isPaused ? 0 : files.getTotalSize() + availableBytes + droppedBytes);
     }
 
     private void allowUpTo(long totalBytes) {

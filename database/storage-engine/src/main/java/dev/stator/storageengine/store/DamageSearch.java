@@ -33,14 +33,14 @@ final class DamageSearch {
 
     private static final int TOP = 0xFF;
 
-    private final Holes.Rows rows;
+    private final UnreadableRanges.Rows rows;
 
     /** True of all keys up to some key, and false above. */
     private interface Condition {
         boolean holds(byte[] key) throws IOException;
     }
 
-    DamageSearch(Holes.Rows rows) {
+    DamageSearch(UnreadableRanges.Rows rows) {
         this.rows = rows;
     }
 

@@ -25,7 +25,7 @@ final class FailedKeys {
     void written(List<StoreBatch> batches) {
         if (!keys.isEmpty()) {
             synchronized (this) {
-                keys = Holes.withoutDeleted(keys, batches);
+                keys = UnreadableRanges.withoutDeleted(keys, batches);
             }
         }
     }
@@ -34,7 +34,7 @@ final class FailedKeys {
         keys = keys.without(gone);
     }
 
-    StoreRanges with(Holes holes) {
-        return holes.keys().with(keys.ranges());
+    StoreRanges with(UnreadableRanges unreadable) {
+        return unreadable.keys().with(keys.ranges());
     }
 }

@@ -25,12 +25,15 @@ public final class MemoryPartitionStore implements PartitionStore {
     public static final int UNFLUSHED_WRITES_MAX = 10_000;
 
     /** Items and positions, each with its checksum, as they were after some write. */
-    record State(PersistentMap<KeptValue> items, PersistentMap<byte[]> positions, Holes holes) {
+    record State(
+            PersistentMap<MemoryValue> items,
+            PersistentMap<byte[]> positions,
+            UnreadableRanges unreadable) {
         static final State EMPTY =
-                new State(PersistentMap.empty(), PersistentMap.empty(), Holes.NONE);
+                new State(PersistentMap.empty(), PersistentMap.empty(), UnreadableRanges.NONE);
 
         State apply(StoreBatch batch) {
-            PersistentMap<KeptValue> changed = items;
+            PersistentMap<MemoryValue> changed = items;
             for (RangeDelete delete : batch.rangeDeletes()) {
                 changed = changed.without(delete.range());
             }
@@ -40,21 +43,21 @@ public final class MemoryPartitionStore implements PartitionStore {
                     batch.removesPosition()
                             ? positions.without(group)
                             : positions.with(group, StoredPosition.value(group, batch)),
-                    holes.after(List.of(batch)));
+                    unreadable.after(List.of(batch)));
         }
 
         State with(List<StoreWrite> rows) {
-            return new State(with(items, rows), positions, holes);
+            return new State(with(items, rows), positions, unreadable);
         }
 
-        private static PersistentMap<KeptValue> with(
-                PersistentMap<KeptValue> items, List<StoreWrite> writes) {
-            PersistentMap<KeptValue> changed = items;
+        private static PersistentMap<MemoryValue> with(
+                PersistentMap<MemoryValue> items, List<StoreWrite> writes) {
+            PersistentMap<MemoryValue> changed = items;
             for (StoreWrite write : writes) {
                 changed =
                         switch (write) {
                             case StoreWrite.Put(var key, var value) ->
-                                    changed.with(key, KeptValue.of(key, value));
+                                    changed.with(key, MemoryValue.of(key, value));
                             case StoreWrite.Delete(var key) -> changed.without(key);
                         };
             }
@@ -161,7 +164,7 @@ public final class MemoryPartitionStore implements PartitionStore {
      * does. The bits count from the lowest of the first byte.
      */
     public synchronized void flipBit(byte[] key, int bit) {
-        KeptValue stored = current.items.get(key);
+        MemoryValue stored = current.items.get(key);
         if (stored == null || bit >= (stored.value().length() + Integer.BYTES) * Byte.SIZE) {
             throw new IllegalArgumentException("there is no such bit");
         }
@@ -169,9 +172,9 @@ public final class MemoryPartitionStore implements PartitionStore {
         damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
         amend(
                 new State(
-                        current.items.with(key, KeptValue.parse(damaged)),
+                        current.items.with(key, MemoryValue.parse(damaged)),
                         current.positions,
-                        current.holes));
+                        current.unreadable));
     }
 
     /** Loses the rows of a range, as a salvage of damaged files does; for tests. */
@@ -180,18 +183,18 @@ public final class MemoryPartitionStore implements PartitionStore {
                 new State(
                         current.items.without(range),
                         current.positions,
-                        current.holes.with(range)));
+                        current.unreadable.with(range)));
     }
 
     @Override
     public StoreRanges damage() {
-        return failed.with(current.holes);
+        return failed.with(current.unreadable);
     }
 
     @Override
     public synchronized void forget(StoreRanges damage) {
         failed.forget(damage);
-        Holes left = new Holes(current.holes.keys().without(damage));
+        UnreadableRanges left = new UnreadableRanges(current.unreadable.keys().without(damage));
         amend(new State(current.items, current.positions, left));
     }
 
@@ -248,18 +251,18 @@ public final class MemoryPartitionStore implements PartitionStore {
     }
 
     private byte @Nullable [] get(State state, byte[] key) throws IOException {
-        KeptValue stored = state.items.get(key);
-        return state.holes.checked(key, stored == null ? null : read(key, stored));
+        MemoryValue stored = state.items.get(key);
+        return state.unreadable.checked(key, stored == null ? null : read(key, stored));
     }
 
     private void scan(State state, StoreRange range, boolean forward, ItemVisitor visitor)
             throws IOException {
-        state.holes.scan(
+        state.unreadable.scan(
                 range,
                 forward,
                 visitor,
                 (part, visit) -> {
-                    PersistentMap.Visitor<KeptValue, IOException> checking =
+                    PersistentMap.Visitor<MemoryValue, IOException> checking =
                             (key, stored) -> visit.visit(key.clone(), read(key, stored));
                     if (forward) {
                         state.items.forEach(part, checking);
@@ -269,7 +272,7 @@ public final class MemoryPartitionStore implements PartitionStore {
                 });
     }
 
-    private byte[] read(byte[] key, KeptValue stored) throws CorruptItemException {
+    private byte[] read(byte[] key, MemoryValue stored) throws CorruptItemException {
         try {
             return stored.read(key);
         } catch (CorruptItemException e) {

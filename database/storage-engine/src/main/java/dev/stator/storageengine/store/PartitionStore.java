@@ -55,7 +55,7 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
      * Tells the store how much its compactions may write, and lets it give back the space of groups
      * that were removed. To be called several times a second, by one thread; it waits for no work.
      */
-    default StoreSpace fitInto(long compactionRoomBytes) throws IOException {
+    default StoreSpace fitInto(long compactionBytesMax) throws IOException {
         return StoreSpace.NONE;
     }
 
@@ -116,7 +116,7 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
     }
 
     /** Every replica has its items, durably: unless there is damage, the files set aside can go. */
-    default void whole() throws IOException {}
+    default void onAllReplicasIntact() throws IOException {}
 
     /**
      * Flushes and closes. Waits for reads under way and for open views.

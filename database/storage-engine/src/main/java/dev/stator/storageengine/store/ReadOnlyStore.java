@@ -54,20 +54,20 @@ public final class ReadOnlyStore implements AutoCloseable {
     }
 
     /** Reads the first rows of a range that is not empty. A hole counts as damage. */
-    public SoundRows read(StoreRange range) throws IOException {
-        List<StoreRange> holes = store.holes().keys().within(range);
-        if (holes.isEmpty()) {
+    public IntactRows read(StoreRange range) throws IOException {
+        List<StoreRange> unreadable = store.unreadable().keys().within(range);
+        if (unreadable.isEmpty()) {
             return readStored(range);
         }
-        StoreRange hole = holes.getFirst();
-        return Arrays.equals(hole.from(), range.from())
-                ? new SoundRows(List.of(), hole.from(), Optional.of(hole.to()))
-                : readStored(new StoreRange(range.from(), hole.from()));
+        StoreRange first = unreadable.getFirst();
+        return Arrays.equals(first.from(), range.from())
+                ? new IntactRows(List.of(), first.from(), Optional.of(first.to()))
+                : readStored(new StoreRange(range.from(), first.from()));
     }
 
     /** Like {@link #read}, but it gives the rows that were written into holes. */
-    public SoundRows readStored(StoreRange range) throws IOException {
-        return SoundRows.read(store, range);
+    public IntactRows readStored(StoreRange range) throws IOException {
+        return IntactRows.read(store, range);
     }
 
     @Override

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * unless RocksDB has ended them: then they wait. The positions stay as they are.
  *
  * <p>Only a store whose positions or list of files cannot be read begins empty. The files of a
- * damaged store are kept beside the new one until {@link #whole} says that everything is there.
+ * damaged store are kept beside the new one until {@link #onAllReplicasIntact} says that everything
+ * is there.
  *
  * <p>A store that finds no room to open, or to be salvaged at a start, is read-only. Its writes
  * behave as on any full disk, or as during any salvage, until there is room.
@@ -65,7 +66,7 @@ public final class ReplaceableStore implements PartitionStore {
     /** Guarded by {@link #writing}. */
     private long reopenAtNanos = System.nanoTime();
 
-    private interface Use<T extends @Nullable Object> {
+    private interface StoreCall<T extends @Nullable Object> {
         T of(RocksPartitionStore present) throws IOException;
     }
 
@@ -165,7 +166,7 @@ public final class ReplaceableStore implements PartitionStore {
         views.forEach(View::close);
         store.closeWithoutFlush();
         try {
-            return opener.openSound();
+            return opener.openIntact();
         } catch (CorruptStoreException e) {
             // Only a start salvages a closed store.
             throw new StoreException("the store does not open again: " + e.getMessage(), e);
@@ -175,7 +176,7 @@ public final class ReplaceableStore implements PartitionStore {
     /** Opens a read-only store for writes. The caller holds {@link #writing}. */
     private void makeWritable() throws IOException {
         checkNoSalvage();
-        opener.checkRoom();
+        opener.checkSpace();
         if (System.nanoTime() - reopenAtNanos >= 0) {
             use.writeLock().lock();
             try {
@@ -229,7 +230,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
-    public void whole() throws IOException {
+    public void onAllReplicasIntact() throws IOException {
         List<Path> aside;
         synchronized (this) {
             if (salvager != null || store.isReadOnly() || !store.damage().isEmpty()) {
@@ -246,7 +247,7 @@ public final class ReplaceableStore implements PartitionStore {
         try {
             directories.deleteAside(aside);
         } catch (IOException e) {
-            if (!opener.lacksRoom(e)) {
+            if (!opener.lacksSpace(e)) {
                 throw e;
             }
             LOG.warn("the damaged files stay until the next flush: {}", e.getMessage());
@@ -257,7 +258,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     /** A value that fails its own checksum leaves the files sound, and needs no salvage. */
-    private <T extends @Nullable Object> T read(Use<T> read) throws IOException {
+    private <T extends @Nullable Object> T read(StoreCall<T> read) throws IOException {
         use.readLock().lock();
         try {
             return read.of(store);
@@ -281,7 +282,7 @@ public final class ReplaceableStore implements PartitionStore {
     /**
      * Where RocksDB has ended all writes, it is done in the store that takes the place of this one.
      */
-    private <T> T afterSalvageIfNeedBe(Use<T> work) throws IOException {
+    private <T> T retryAfterSalvage(StoreCall<T> work) throws IOException {
         for (int attempt = 1; ; attempt++) {
             RocksPartitionStore present = store;
             try {
@@ -299,7 +300,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     private void change(Action change) throws IOException {
-        afterSalvageIfNeedBe(tried -> {
+        retryAfterSalvage(tried -> {
             writing.lock();
             try {
                 if (store.isReadOnly()) {
@@ -337,7 +338,7 @@ public final class ReplaceableStore implements PartitionStore {
 
     @Override
     public SortedMap<Long, StorePosition> flush() throws IOException {
-        return afterSalvageIfNeedBe(_ -> read(RocksPartitionStore::flush));
+        return retryAfterSalvage(_ -> read(RocksPartitionStore::flush));
     }
 
     /** Never waits: while the store is being exchanged, it is for another thread to do so. */
@@ -386,9 +387,9 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
-    public StoreSpace fitInto(long compactionRoomBytes) throws IOException {
+    public StoreSpace fitInto(long compactionBytesMax) throws IOException {
         try {
-            return read(present -> present.fitInto(compactionRoomBytes));
+            return read(present -> present.fitInto(compactionBytesMax));
         } catch (CorruptStoreException e) {
             return StoreSpace.NONE; // The salvage has begun, and looks at the room itself.
         }
@@ -448,7 +449,7 @@ public final class ReplaceableStore implements PartitionStore {
             this.view = view;
         }
 
-        private StoreView sound() throws CorruptStoreException {
+        private StoreView checkedView() throws CorruptStoreException {
             if (isLost) {
                 throw new CorruptStoreException("the view is of a store that was damaged");
             }
@@ -459,7 +460,7 @@ public final class ReplaceableStore implements PartitionStore {
         public @Nullable StorePosition position(long groupId) throws IOException {
             try {
                 return ReplaceableStore.this.<@Nullable StorePosition>read(
-                        _ -> sound().position(groupId));
+                        _ -> checkedView().position(groupId));
             } catch (CorruptStoreException e) {
                 isLost = true;
                 return null;
@@ -468,17 +469,17 @@ public final class ReplaceableStore implements PartitionStore {
 
         @Override
         public byte @Nullable [] get(byte[] key) throws IOException {
-            return ReplaceableStore.this.<byte @Nullable []>read(_ -> sound().get(key));
+            return ReplaceableStore.this.<byte @Nullable []>read(_ -> checkedView().get(key));
         }
 
         @Override
         public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
-            visit(_ -> sound().scan(range, visitor));
+            visit(_ -> checkedView().scan(range, visitor));
         }
 
         @Override
         public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
-            visit(_ -> sound().scanReverse(range, visitor));
+            visit(_ -> checkedView().scanReverse(range, visitor));
         }
 
         @Override

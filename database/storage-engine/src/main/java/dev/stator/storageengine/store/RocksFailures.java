@@ -9,7 +9,7 @@ final class RocksFailures {
 
     static StoreException failure(String action, RocksDBException cause) {
         String message = "the store failed " + action + ": " + cause.getMessage();
-        if (lacksRoom(cause)) {
+        if (lacksSpace(cause)) {
             return new StoreFullException(message, cause);
         }
         return isDamage(cause)
@@ -22,7 +22,7 @@ final class RocksFailures {
      * disk, and flushes ({@code SstFileManagerImpl::ClearError}). It does not from an exceeded
      * quota.
      */
-    static boolean lacksRoom(RocksDBException cause) {
+    static boolean lacksSpace(RocksDBException cause) {
         Status status = cause.getStatus();
         return status != null && status.getSubCode() == Status.SubCode.NoSpace;
     }

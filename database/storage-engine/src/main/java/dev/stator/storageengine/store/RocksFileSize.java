@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class RocksFileSize {
     static final long FILE_BYTES_MIN = 64L << 20;
 
-    private static final int PART_OF_OPEN_FILES = 4;
+    private static final int OPEN_FILES_DIVISOR = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksFileSize.class);
 
@@ -34,7 +34,7 @@ final class RocksFileSize {
 
     /** A power of two, so that it seldom changes. */
     static long fileBytes(long storedBytes, int openFiles) {
-        long needed = storedBytes * PART_OF_OPEN_FILES / openFiles;
+        long needed = storedBytes * OPEN_FILES_DIVISOR / openFiles;
         return needed <= FILE_BYTES_MIN ? FILE_BYTES_MIN : Long.highestOneBit(needed - 1) << 1;
     }
 

@@ -2,7 +2,7 @@ package dev.stator.storageengine.store;
 
 import static dev.stator.storageengine.store.RocksFailures.failure;
 import static dev.stator.storageengine.store.RocksFailures.isDamage;
-import static dev.stator.storageengine.store.RocksFailures.lacksRoom;
+import static dev.stator.storageengine.store.RocksFailures.lacksSpace;
 
 import dev.stator.protocol.store.RangeDelete;
 import dev.stator.protocol.store.StoreBatch;
@@ -56,13 +56,13 @@ public final class RocksPartitionStore implements PartitionStore {
     private static final MemoryRead.OnDisk ON_DISK = new MemoryRead.OnDisk();
     private static final byte[] POSITIONS = "positions".getBytes(StandardCharsets.US_ASCII);
 
-    private static final long ROOM_MILLIS_MAX = 60_000;
-    private static final long ROOM_LOOK_MILLIS = 20;
+    private static final long COMPACTION_WAIT_MILLIS_MAX = 60_000;
+    private static final long COMPACTION_POLL_MILLIS = 20;
 
     private final Path directory;
     private final boolean isReadOnly;
     private final UseGuard guard = new UseGuard("the store");
-    private final WriteSpace space = new WriteSpace();
+    private final ScratchBuffers scratch = new ScratchBuffers();
     private final RocksSettings settings;
     private final RocksDB db;
     private final ColumnFamilyHandle items;
@@ -84,7 +84,7 @@ public final class RocksPartitionStore implements PartitionStore {
     private final FailedKeys failed = new FailedKeys();
 
     /** A reader takes them before it reads: they close after the rows are there. */
-    private volatile Holes holes = Holes.NONE;
+    private volatile UnreadableRanges unreadable = UnreadableRanges.NONE;
 
     /** Whether the last look into memory found no row; the next then likely finds none either. */
     private volatile boolean wasAbsent;
@@ -108,7 +108,7 @@ public final class RocksPartitionStore implements PartitionStore {
             tombstones.cancel();
         }
         this.scans = new RocksScans(db, items, tombstones);
-        this.diskSpace = new RocksSpace(db, families, settings, directory, new Reclaiming());
+        this.diskSpace = new RocksSpace(db, families, settings, directory, new SpaceAccess());
     }
 
     /**
@@ -167,7 +167,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
         RocksSettings settings = new RocksSettings(options, directory, mode == Mode.CREATE);
         if (options.losesUnsynced()) {
-            settings.note(new SyncedLengths(directory));
+            settings.listen(new SyncedLengths(directory));
         }
         List<ColumnFamilyHandle> families = new ArrayList<>();
         List<ColumnFamilyDescriptor> named =
@@ -208,8 +208,8 @@ public final class RocksPartitionStore implements PartitionStore {
         try (RocksIterator iterator = db.newIterator(positionsFamily, reads)) {
             for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
                 byte[] key = iterator.key();
-                if (Arrays.equals(key, Holes.KEY)) {
-                    holes = Holes.decode(iterator.value());
+                if (Arrays.equals(key, UnreadableRanges.KEY)) {
+                    unreadable = UnreadableRanges.decode(iterator.value());
                 } else {
                     found.put(
                             StoredPosition.groupId(key),
@@ -226,10 +226,10 @@ public final class RocksPartitionStore implements PartitionStore {
     @Override
     public void write(List<StoreBatch> batches) throws IOException {
         Collection<StoreBatch> last = Batches.lastOfEachGroup(batches);
-        Holes left = holes.after(batches);
+        UnreadableRanges left = unreadable.after(batches);
         guard.enter();
         try (WriteBatch writes = new WriteBatch(Batches.expectedBytes(batches))) {
-            synchronized (space) {
+            synchronized (scratch) {
                 for (int i = 0; i < batches.size(); i++) {
                     addRangeDeletes(batches.get(i), batches.subList(0, i), writes);
                     addWrites(batches.get(i).writes(), writes);
@@ -238,7 +238,7 @@ public final class RocksPartitionStore implements PartitionStore {
             for (StoreBatch batch : last) {
                 addPosition(batch, writes);
             }
-            addHoles(left, writes);
+            addUnreadable(left, writes);
             throttle.onWrite(writes.getDataSize(), Batches.deletes(batches));
             synchronized (adding) {
                 db.write(settings.write, writes);
@@ -249,7 +249,7 @@ public final class RocksPartitionStore implements PartitionStore {
         } finally {
             guard.leave();
         }
-        holes = left;
+        unreadable = left;
         failed.written(batches);
         for (StoreBatch batch : last) {
             if (batch.removesPosition()) {
@@ -261,32 +261,33 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private void addHoles(Holes changed, WriteBatch writes) throws RocksDBException {
-        if (changed.equals(holes)) {
+    private void addUnreadable(UnreadableRanges changed, WriteBatch writes)
+            throws RocksDBException {
+        if (changed.equals(unreadable)) {
             return;
         }
         if (changed.keys().isEmpty()) {
-            writes.delete(positionsFamily, Holes.KEY);
+            writes.delete(positionsFamily, UnreadableRanges.KEY);
         } else {
-            writes.put(positionsFamily, Holes.KEY, changed.encode());
+            writes.put(positionsFamily, UnreadableRanges.KEY, changed.encode());
         }
     }
 
-    Holes holes() {
-        return holes;
+    UnreadableRanges unreadable() {
+        return unreadable;
     }
 
     /** Writes rows and holes, and no position. By the thread that writes batches. */
-    void amend(List<StoreWrite> rows, Holes changed) throws IOException {
+    void amend(List<StoreWrite> rows, UnreadableRanges changed) throws IOException {
         guard.enter();
         try (WriteBatch writes = new WriteBatch()) {
-            synchronized (space) {
+            synchronized (scratch) {
                 addWrites(rows, writes);
             }
-            addHoles(changed, writes);
+            addUnreadable(changed, writes);
             throttle.onWrite(writes.getDataSize(), 0);
             db.write(settings.write, writes);
-            holes = changed;
+            unreadable = changed;
         } catch (RocksDBException e) {
             throw failure("writing", e);
         } finally {
@@ -296,12 +297,12 @@ public final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public StoreRanges damage() {
-        return failed.with(holes);
+        return failed.with(unreadable);
     }
 
     @Override
     public void forget(StoreRanges damage) throws IOException {
-        amend(List.of(), new Holes(holes.keys().without(damage)));
+        amend(List.of(), new UnreadableRanges(unreadable.keys().without(damage)));
         failed.forget(damage);
     }
 
@@ -316,8 +317,8 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    boolean hasOnlyHoles() {
-        return !holes.keys().isEmpty()
+    boolean hasLostAllRows() {
+        return !unreadable.keys().isEmpty()
                 && !scans.mayHaveRows(new StoreRange(new byte[0], DamageSearch.END));
     }
 
@@ -338,7 +339,8 @@ public final class RocksPartitionStore implements PartitionStore {
     private void addRangeDeletes(StoreBatch batch, List<StoreBatch> before, WriteBatch writes)
             throws RocksDBException {
         for (RangeDelete delete : batch.rangeDeletes()) {
-            boolean beginsSnapshot = new StorePosition(batch.appliedLsn(), batch.state()).isVoid();
+            boolean beginsSnapshot =
+                    new StorePosition(batch.appliedLsn(), batch.state()).isNoStore();
             StoreRange range = delete.range();
             if (!beginsSnapshot || scans.mayHaveRows(range) || Batches.writesInto(range, before)) {
                 writes.deleteRange(items, range.from(), range.to());
@@ -350,7 +352,7 @@ public final class RocksPartitionStore implements PartitionStore {
         for (StoreWrite write : rows) {
             switch (write) {
                 case StoreWrite.Put(var key, var value) ->
-                        writes.put(items, space.key(key), space.checksummed(key, value));
+                        writes.put(items, scratch.key(key), scratch.checksummed(key, value));
                 case StoreWrite.Delete(var key) -> writes.delete(items, key);
             }
         }
@@ -369,13 +371,14 @@ public final class RocksPartitionStore implements PartitionStore {
     public byte @Nullable [] get(byte[] key) throws IOException {
         guard.enter();
         try {
-            return get(key, reads, holes);
+            return get(key, reads, unreadable);
         } finally {
             guard.leave();
         }
     }
 
-    private byte @Nullable [] get(byte[] key, ReadOptions options, Holes lost) throws IOException {
+    private byte @Nullable [] get(byte[] key, ReadOptions options, UnreadableRanges lost)
+            throws IOException {
         try {
             db.setPerfLevel(PerfLevel.ENABLE_COUNT);
             PerfContext counts = db.getPerfContext();
@@ -409,7 +412,7 @@ public final class RocksPartitionStore implements PartitionStore {
     public MemoryRead getFromMemory(byte[] key) throws IOException {
         guard.enter();
         try {
-            Holes lost = holes;
+            UnreadableRanges lost = unreadable;
             Holder<byte[]> found = new Holder<>();
             byte[] stored;
             if (!wasAbsent && db.keyMayExist(items, memoryReads, key, found)) {
@@ -441,7 +444,7 @@ public final class RocksPartitionStore implements PartitionStore {
     public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = new ReadOptions()) {
-            scanSound(holes, range, true, options, visitor);
+            scanIntact(unreadable, range, true, options, visitor);
         } finally {
             guard.leave();
         }
@@ -451,7 +454,7 @@ public final class RocksPartitionStore implements PartitionStore {
     public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = new ReadOptions()) {
-            scanSound(holes, range, false, options, visitor);
+            scanIntact(unreadable, range, false, options, visitor);
         } finally {
             guard.leave();
         }
@@ -467,8 +470,12 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private void scanSound(
-            Holes lost, StoreRange range, boolean forward, ReadOptions options, ItemVisitor visitor)
+    private void scanIntact(
+            UnreadableRanges lost,
+            StoreRange range,
+            boolean forward,
+            ReadOptions options,
+            ItemVisitor visitor)
             throws IOException {
         try {
             lost.scan(
@@ -504,7 +511,7 @@ public final class RocksPartitionStore implements PartitionStore {
                             gets.status(),
                             db.getLongProperty(items, "rocksdb.live-sst-files-size"),
                             db.getLongProperty(items, "rocksdb.block-cache-usage"),
-                            throttle.newestFiles(),
+                            throttle.level0Files(),
                             db.getLongProperty(items, "rocksdb.estimate-pending-compaction-bytes"),
                             Long.parseLong(Objects.requireNonNull(stalled))));
         } catch (RocksDBException e) {
@@ -515,12 +522,12 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
-    public StoreSpace fitInto(long compactionRoomBytes) throws IOException {
+    public StoreSpace fitInto(long compactionBytesMax) throws IOException {
         if (isReadOnly || !guard.tryEnter()) {
             return StoreSpace.NONE;
         }
         try {
-            return diskSpace.fitInto(compactionRoomBytes);
+            return diskSpace.fitInto(compactionBytesMax);
         } catch (RocksDBException e) {
             throw failure("measuring its files", e);
         } finally {
@@ -555,7 +562,7 @@ public final class RocksPartitionStore implements PartitionStore {
     @Override
     public StoreView view() {
         guard.enter();
-        return new RocksView(db, positionsFamily, new Viewed());
+        return new RocksView(db, positionsFamily, new ViewAccess());
     }
 
     @Override
@@ -607,29 +614,29 @@ public final class RocksPartitionStore implements PartitionStore {
                     parent,
                     new Options(settings.database, settings.items).setListeners(List.of()),
                     new EnvOptions(settings.database),
-                    this::awaitRoom);
+                    this::awaitCompaction);
         } finally {
             guard.leave();
         }
     }
 
     /** Files that come faster than they are compacted would stall the writes of all groups. */
-    private void awaitRoom() {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ROOM_MILLIS_MAX);
-        while (newestFiles() >= BackgroundRate.NEWEST_FILES_MAX
+    private void awaitCompaction() {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(COMPACTION_WAIT_MILLIS_MAX);
+        while (level0Files() >= BackgroundRate.LEVEL0_FILES_MAX
                 && System.nanoTime() - end < 0
                 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ROOM_LOOK_MILLIS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(COMPACTION_POLL_MILLIS));
         }
     }
 
     /** Of level 0; none where that cannot be told. */
-    long newestFiles() {
+    long level0Files() {
         if (!guard.tryEnter()) {
             return 0;
         }
         try {
-            return throttle.newestFiles();
+            return throttle.level0Files();
         } catch (RocksDBException e) {
             return 0;
         } finally {
@@ -639,7 +646,7 @@ public final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public void ingest(StoreFile file) throws IOException {
-        boolean mayBeRepeated = false;
+        boolean mayBeRetried = false;
         guard.enter();
         try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
             options.setMoveFiles(true).setWriteGlobalSeqno(false);
@@ -648,11 +655,11 @@ public final class RocksPartitionStore implements PartitionStore {
                 throttle.flushing(() -> db.ingestExternalFile(items, paths, options));
             }
         } catch (RocksDBException e) {
-            mayBeRepeated = lacksRoom(e) || isDamage(e);
+            mayBeRetried = lacksSpace(e) || isDamage(e);
             throw failure("ingesting a file", e);
         } finally {
             guard.leave();
-            if (!mayBeRepeated) {
+            if (!mayBeRetried) {
                 file.discard();
             }
         }
@@ -722,7 +729,7 @@ public final class RocksPartitionStore implements PartitionStore {
         settings.close();
     }
 
-    private final class Reclaiming implements RocksSpace.Store {
+    private final class SpaceAccess implements RocksSpace.Store {
         @Override
         public UseGuard guard() {
             return guard;
@@ -750,9 +757,9 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private final class Viewed implements RocksView.Store {
+    private final class ViewAccess implements RocksView.Store {
         /** Taken before the snapshot. */
-        private final Holes lost = holes;
+        private final UnreadableRanges lost = unreadable;
 
         @Override
         public byte @Nullable [] get(byte[] key, ReadOptions options) throws IOException {
@@ -763,7 +770,7 @@ public final class RocksPartitionStore implements PartitionStore {
         public void scan(
                 StoreRange range, boolean forward, ReadOptions options, ItemVisitor visitor)
                 throws IOException {
-            scanSound(lost, range, forward, options, visitor);
+            scanIntact(lost, range, forward, options, visitor);
         }
 
         @Override

@@ -73,7 +73,7 @@ final class RocksSettings implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /** The other keys of an index leave out what they share with the key before. */
-    private static final int INDEX_KEYS_PER_WHOLE_KEY = 16;
+    private static final int INDEX_RESTART_INTERVAL = 16;
 
     private static final long POSITIONS_MEMTABLE_BYTES = 4 << 20;
 
@@ -85,18 +85,18 @@ final class RocksSettings implements AutoCloseable {
     private static final int LZ4_LEVEL = -4;
 
     /** Of a memtable, for the filter that spares most gets the search of its list. */
-    private static final double MEMTABLE_FILTER_PART = 0.01;
+    private static final double MEMTABLE_FILTER_RATIO = 0.01;
 
     /** Of the block cache, for indexes and filters where they need it. */
-    private static final double HIGH_PRIORITY_PART = 0.8;
+    private static final double HIGH_PRIORITY_RATIO = 0.8;
 
     /**
      * The block cache is divided into parts with a lock each, and keeps no block that is larger
      * than a part. Files with one filter for all their keys have blocks of a few MiB.
      */
-    private static final long CACHE_PART_BYTES_MIN = 8L << 20;
+    private static final long CACHE_SHARD_BYTES_MIN = 8L << 20;
 
-    private static final int CACHE_PARTS_MAX = 64;
+    private static final int CACHE_SHARDS_MAX = 64;
 
     /**
      * A smaller cache pins no lists of blocks: pinned blocks stay even if they exceed the cache,
@@ -141,9 +141,9 @@ final class RocksSettings implements AutoCloseable {
                         .setTableFormatConfig(table)
                         .setWriteBufferSize(options.memtableBytes())
                         .setMaxWriteBufferNumber(MEMTABLES_MAX)
-                        .setLevel0FileNumCompactionTrigger(BackgroundRate.NEWEST_FILES_DUE)
+                        .setLevel0FileNumCompactionTrigger(BackgroundRate.LEVEL0_FILES_DUE)
                         .setMemtableWholeKeyFiltering(true)
-                        .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_PART)
+                        .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
                         .setCompressionOptions(own(new CompressionOptions()).setLevel(LZ4_LEVEL))
                         .setCompressionPerLevel(COMPRESSION_OF_LEVELS);
         positions =
@@ -177,7 +177,7 @@ final class RocksSettings implements AutoCloseable {
     }
 
     /** Has the files' syncs noted. */
-    void note(SyncedLengths lengths) {
+    void listen(SyncedLengths lengths) {
         database.setListeners(List.of(own(lengths)));
     }
 
@@ -219,7 +219,7 @@ final class RocksSettings implements AutoCloseable {
                 .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
-                .setIndexBlockRestartInterval(INDEX_KEYS_PER_WHOLE_KEY)
+                .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(options.blockCacheBytes() >= PINNING_CACHE_BYTES_MIN)
                 .setBlockCache(own(cache(options.blockCacheBytes())))
@@ -229,9 +229,9 @@ final class RocksSettings implements AutoCloseable {
     }
 
     private static LRUCache cache(long bytes) {
-        int parts = Math.clamp(bytes / CACHE_PART_BYTES_MIN, 1, CACHE_PARTS_MAX);
-        int partBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(parts));
-        return new LRUCache(bytes, partBits, false, HIGH_PRIORITY_PART);
+        int shards = Math.clamp(bytes / CACHE_SHARD_BYTES_MIN, 1, CACHE_SHARDS_MAX);
+        int shardBits = Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
+        return new LRUCache(bytes, shardBits, false, HIGH_PRIORITY_RATIO);
     }
 
     private <T extends AbstractNativeReference> T own(T object) {

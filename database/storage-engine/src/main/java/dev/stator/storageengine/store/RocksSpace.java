@@ -71,7 +71,7 @@ final class RocksSpace {
     private volatile boolean hasWarned;
     private volatile boolean hasNewRanges;
     private long pauseNanos = PAUSE_NANOS_MIN;
-    private long lookAtNanos = System.nanoTime();
+    private long checkAtNanos = System.nanoTime();
     private long wantedBytes;
     private boolean hasSearched;
 
@@ -116,28 +116,28 @@ final class RocksSpace {
     }
 
     /** See {@link PartitionStore#fitInto}. */
-    synchronized StoreSpace fitInto(long roomBytes) throws RocksDBException {
-        limit.setRoom(roomBytes);
+    synchronized StoreSpace fitInto(long availableBytes) throws RocksDBException {
+        limit.setAvailable(availableBytes);
         long fileBytes = db.getLongProperty(items, "rocksdb.live-sst-files-size");
         long unflushedBytes = db.getLongProperty(items, "rocksdb.cur-size-all-mem-tables");
         StoreSpace space = new StoreSpace(fileBytes, unflushedBytes, 0);
-        if (!isReclaiming && (hasNewRanges || System.nanoTime() - lookAtNanos >= 0)) {
+        if (!isReclaiming && (hasNewRanges || System.nanoTime() - checkAtNanos >= 0)) {
             if (hasNewRanges) {
                 hasNewRanges = false;
                 pauseNanos = PAUSE_NANOS_MIN;
-                lookAtNanos = System.nanoTime();
+                checkAtNanos = System.nanoTime();
             }
-            look(space, roomBytes);
+            reclaimIfDue(space, availableBytes);
         }
         for (WriteStalls family : stalls) {
-            family.adjust(roomBytes < space.compactionBytes());
+            family.adjust(availableBytes < space.compactionBytes());
         }
         return new StoreSpace(fileBytes, unflushedBytes, wantedBytes);
     }
 
-    private void look(StoreSpace space, long roomBytes) throws RocksDBException {
+    private void reclaimIfDue(StoreSpace space, long availableBytes) throws RocksDBException {
         long freeBytes = directory.toFile().getUsableSpace();
-        boolean isShort = roomBytes < BackgroundRate.FREE_BYTES_MIN + space.compactionBytes();
+        boolean isShort = availableBytes < BackgroundRate.FREE_BYTES_MIN + space.compactionBytes();
         if (isShort && !hasSearched) {
             hasSearched = true;
             findFilesWithoutRows();
@@ -226,7 +226,7 @@ final class RocksSpace {
     }
 
     private synchronized void retryLater() {
-        lookAtNanos = System.nanoTime() + pauseNanos;
+        checkAtNanos = System.nanoTime() + pauseNanos;
         pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
     }
 

@@ -26,21 +26,22 @@ final class RocksStoreFile implements StoreFile {
     private final Path path;
     private final Options options;
     private final EnvOptions fileOptions;
-    private final Runnable awaitRoom;
-    private final WriteSpace space = new WriteSpace();
+    private final Runnable awaitCompaction;
+    private final ScratchBuffers scratch = new ScratchBuffers();
     private @Nullable SstFileWriter writer;
     private boolean discarded;
     private byte[] firstKey = DamageSearch.END;
 
     /**
      * @param options of the store's items; freed with the file, as are the others
-     * @param awaitRoom waits, for a bounded time, until the store can take one file more
+     * @param awaitCompaction waits, for a bounded time, until the store can take one file more
      */
-    RocksStoreFile(Path directory, Options options, EnvOptions fileOptions, Runnable awaitRoom) {
+    RocksStoreFile(
+            Path directory, Options options, EnvOptions fileOptions, Runnable awaitCompaction) {
         this.path = directory.resolve(PREFIX + UUID.randomUUID());
         this.options = options;
         this.fileOptions = fileOptions;
-        this.awaitRoom = awaitRoom;
+        this.awaitCompaction = awaitCompaction;
     }
 
     /** Deletes what an earlier run has not ingested. */
@@ -87,7 +88,7 @@ final class RocksStoreFile implements StoreFile {
             SstFileWriter target = writer();
             for (StoreWrite row : rows) {
                 StoreWrite.Put put = (StoreWrite.Put) row;
-                target.put(space.key(put.key()), space.checksummed(put.key(), put.value()));
+                target.put(scratch.key(put.key()), scratch.checksummed(put.key(), put.value()));
             }
         } catch (RocksDBException e) {
             throw new StoreException("cannot write " + path + ": " + e.getMessage(), e);
@@ -108,7 +109,7 @@ final class RocksStoreFile implements StoreFile {
     @Override
     public void finish() throws IOException {
         complete();
-        awaitRoom.run();
+        awaitCompaction.run();
     }
 
     private synchronized void complete() throws StoreException {

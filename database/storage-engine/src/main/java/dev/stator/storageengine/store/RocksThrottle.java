@@ -20,7 +20,7 @@ final class RocksThrottle {
     static final long TRASH_BYTES_MAX = 512L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksThrottle.class);
-    private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RocksDB db;
     private final ColumnFamilyHandle items;
@@ -30,7 +30,7 @@ final class RocksThrottle {
     private final BackgroundRate rate = new BackgroundRate(System.nanoTime());
 
     private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, 0, 0, 0);
-    private volatile long lookAtNanos = System.nanoTime();
+    private volatile long checkAtNanos = System.nanoTime();
     private volatile boolean hasRead;
     private int flushes;
     private boolean ended;
@@ -60,8 +60,8 @@ final class RocksThrottle {
         long now = System.nanoTime();
         rate.onWrite(bytes, now);
         rate.onDeletes(deletes, now);
-        if (now - lookAtNanos >= 0) {
-            look();
+        if (now - checkAtNanos >= 0) {
+            measureDebt();
         }
         adjust();
     }
@@ -69,9 +69,9 @@ final class RocksThrottle {
     /** A get has read from a file. */
     void onRead() throws RocksDBException {
         hasRead = true;
-        if (System.nanoTime() - lookAtNanos >= 0) {
+        if (System.nanoTime() - checkAtNanos >= 0) {
             synchronized (this) {
-                look();
+                measureDebt();
                 adjust();
             }
         }
@@ -91,7 +91,7 @@ final class RocksThrottle {
     private synchronized void onFlushBegun(long bytes) throws RocksDBException {
         flushes++;
         flushBytes = Math.max(flushBytes, bytes);
-        look();
+        measureDebt();
         adjust();
     }
 
@@ -99,20 +99,20 @@ final class RocksThrottle {
         if (--flushes == 0) {
             flushBytes = 0;
         }
-        look();
+        measureDebt();
         adjust();
     }
 
     /** Reads wait for a compaction that is about to begin. */
-    synchronized void hurry() {
-        rate.hurry(System.nanoTime());
+    synchronized void makeUrgent() {
+        rate.makeUrgent(System.nanoTime());
         adjust();
     }
 
     /** Whether the disk has room for a compaction that could also be left out. */
-    synchronized boolean hasRoom() throws RocksDBException {
-        look();
-        return !debt.lacksRoom();
+    synchronized boolean hasSpace() throws RocksDBException {
+        measureDebt();
+        return !debt.lacksSpace();
     }
 
     /** RocksDB begins no compaction by itself any more, and stalls no write for the lack of one. */
@@ -137,16 +137,16 @@ final class RocksThrottle {
     }
 
     /** Of level 0 of the items. */
-    long newestFiles() throws RocksDBException {
-        return newestFiles(items);
+    long level0Files() throws RocksDBException {
+        return level0Files(items);
     }
 
-    private long newestFiles(ColumnFamilyHandle family) throws RocksDBException {
+    private long level0Files(ColumnFamilyHandle family) throws RocksDBException {
         return Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
     }
 
-    private void look() throws RocksDBException {
-        lookAtNanos = System.nanoTime() + LOOK_EVERY_NANOS;
+    private void measureDebt() throws RocksDBException {
+        checkAtNanos = System.nanoTime() + CHECK_EVERY_NANOS;
         if (hasRead) {
             hasRead = false;
             rate.onRead(System.nanoTime());
@@ -154,12 +154,12 @@ final class RocksThrottle {
         debt =
                 new BackgroundRate.Debt(
                         // Both wait for the same threads.
-                        Math.max(newestFiles(items), newestFiles(positions)),
+                        Math.max(level0Files(items), level0Files(positions)),
                         db.getLongProperty(items, "rocksdb.estimate-pending-compaction-bytes"),
                         db.getLongProperty(items, "rocksdb.live-sst-files-size"),
                         directory.toFile().getUsableSpace());
         // RocksDB knows no limit but a share of all its files, the trash included.
-        double trashBytesMax = debt.lacksRoom() ? 0 : TRASH_BYTES_MAX;
+        double trashBytesMax = debt.lacksSpace() ? 0 : TRASH_BYTES_MAX;
         settings.deleter.setMaxTrashDBRatio(trashBytesMax / (settings.deleter.getTotalSize() + 1));
     }
 

@@ -11,9 +11,9 @@ import java.util.List;
 
 /**
  * Copies all that can be read of a store with a damaged file into a new one, step by step. What
- * cannot be read becomes {@link Holes}. The new store has the positions of the old one, and is
- * given every batch that the old one takes meanwhile. So it ends with the same rows outside its
- * holes.
+ * cannot be read becomes {@link UnreadableRanges}. The new store has the positions of the old one,
+ * and is given every batch that the old one takes meanwhile. So it ends with the same rows outside
+ * its holes.
  *
  * <p>Steps and batches must not overlap in time.
  */
@@ -24,7 +24,7 @@ final class Salvage implements AutoCloseable {
     private static final long MEMTABLE_BYTES_MAX = 16L << 20;
 
     private final RocksPartitionStore damaged;
-    private final RocksPartitionStore sound;
+    private final RocksPartitionStore copy;
     private byte[] cursor = {};
 
     /**
@@ -33,7 +33,7 @@ final class Salvage implements AutoCloseable {
     Salvage(RocksPartitionStore damaged, Path directory, RocksStoreOptions options)
             throws IOException {
         this.damaged = damaged;
-        this.sound =
+        this.copy =
                 RocksPartitionStore.create(
                         directory,
                         new RocksStoreOptions(
@@ -49,13 +49,13 @@ final class Salvage implements AutoCloseable {
                         positions.add(
                                 new StoreBatch(
                                         group, at.appliedLsn(), at.state(), List.of(), List.of())));
-        sound.write(positions);
-        sound.amend(List.of(), damaged.holes());
+        copy.write(positions);
+        copy.amend(List.of(), damaged.unreadable());
     }
 
     /** The old store has taken these batches. */
     void follow(List<StoreBatch> batches) throws IOException {
-        sound.write(batches);
+        copy.write(batches);
     }
 
     /**
@@ -63,11 +63,13 @@ final class Salvage implements AutoCloseable {
      * meanwhile.
      */
     boolean step() throws IOException {
-        SoundRows step = SoundRows.read(damaged, new StoreRange(cursor, DamageSearch.END));
-        Holes holes = sound.holes();
-        sound.amend(
+        IntactRows step = IntactRows.read(damaged, new StoreRange(cursor, DamageSearch.END));
+        UnreadableRanges unreadable = copy.unreadable();
+        copy.amend(
                 List.copyOf(step.rows()),
-                step.lostTo().map(to -> holes.with(new StoreRange(step.end(), to))).orElse(holes));
+                step.lostTo()
+                        .map(to -> unreadable.with(new StoreRange(step.end(), to)))
+                        .orElse(unreadable));
         cursor = step.next();
         return Arrays.compareUnsigned(cursor, DamageSearch.END) < 0;
     }
@@ -85,15 +87,15 @@ final class Salvage implements AutoCloseable {
                 Arrays.compareUnsigned(cursor, DamageSearch.END) >= 0,
                 "a copy replaces a store only after its last key");
         Invariants.check(
-                sound.appliedPositions().equals(damaged.appliedPositions()),
+                copy.appliedPositions().equals(damaged.appliedPositions()),
                 "a copy replaces a store only with the same positions",
-                sound.appliedPositions(),
+                copy.appliedPositions(),
                 damaged.appliedPositions());
-        sound.close();
+        copy.close();
     }
 
     @Override
     public void close() throws IOException {
-        sound.closeWithoutFlush();
+        copy.closeWithoutFlush();
     }
 }

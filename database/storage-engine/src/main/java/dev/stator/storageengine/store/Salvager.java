@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class Salvager {
     private static final Logger LOG = LoggerFactory.getLogger(Salvager.class);
     private static final long PAUSE_MILLIS = TimeUnit.SECONDS.toMillis(30);
-    private static final long ROOM_LOOK_MILLIS = 250;
+    private static final long SPACE_CHECK_MILLIS = 250;
 
     /** The copy leaves this much of the disk free, or as much as it takes if that is less. */
     private static final long FREE_BYTES = 1L << 30;
@@ -65,11 +65,11 @@ final class Salvager {
         try {
             damaged.stopCompacting();
             while (!stopped) {
-                boolean hadRoom = hasRoom();
+                boolean hadSpace = hasSpace();
                 if (attempt(exchange)) {
                     return;
                 }
-                pause(!hadRoom || !hasRoom());
+                pause(!hadSpace || !hasSpace());
             }
         } finally {
             synchronized (this) {
@@ -97,7 +97,7 @@ final class Salvager {
 
     /** Makes the copy, and runs the exchange before the damaged store can change again. */
     void copy(Exchange exchange) throws IOException {
-        if (!hasRoom()) {
+        if (!hasSpace()) {
             throw new StoreFullException(
                     "a copy needs %d MiB free on its disk"
                             .formatted(Math.ceilDiv(neededBytes(), 1 << 20)));
@@ -111,7 +111,7 @@ final class Salvager {
                 while (copy.step()) {
                     writing.unlock(); // The lock is fair: a write that waits comes first.
                     writing.lock();
-                    checkGoesOn();
+                    checkRunning();
                 }
                 copy.finish();
                 exchange.run();
@@ -124,7 +124,7 @@ final class Salvager {
         }
     }
 
-    boolean hasRoom() {
+    boolean hasSpace() {
         return DiskSpace.mayTake(directories.store(), neededBytes());
     }
 
@@ -135,7 +135,7 @@ final class Salvager {
         return bytes + Math.min(bytes, FREE_BYTES);
     }
 
-    private void checkGoesOn() throws IOException {
+    private void checkRunning() throws IOException {
         if (failure != null) {
             throw failure;
         }
@@ -162,11 +162,11 @@ final class Salvager {
         }
     }
 
-    private synchronized void pause(boolean waitsForRoom) {
+    private synchronized void pause(boolean waitsForSpace) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
         try {
-            while (!stopped && endNanos - System.nanoTime() > 0 && !(waitsForRoom && hasRoom())) {
-                wait(ROOM_LOOK_MILLIS);
+            while (!stopped && endNanos - System.nanoTime() > 0 && !(waitsForSpace && hasSpace())) {
+                wait(SPACE_CHECK_MILLIS);
             }
         } catch (InterruptedException e) {
             stopped = true;

@@ -32,16 +32,16 @@ public final class SharedVectorCache implements VectorCache {
      * One page builds at most this part of the capacity. Nothing is built for less than half of
      * that.
      */
-    private static final int PAGE_PART = 20;
+    private static final int PAGE_DIVISOR = 20;
 
-    private record Use(Object owner, long atNanos) {}
+    private record LastUse(Object owner, long atNanos) {}
 
-    private static final class Content {
+    private static final class CachedBlocks {
         /** By the first keys of the blocks. Never iterated. */
         private final Map<Object, NavigableMap<byte[], VectorBlock>> byOwner = new HashMap<>();
 
         /** The least recently used comes first. */
-        private final SequencedMap<VectorBlock, Use> uses = new LinkedHashMap<>();
+        private final SequencedMap<VectorBlock, LastUse> uses = new LinkedHashMap<>();
 
         private long bytes;
 
@@ -58,7 +58,7 @@ public final class SharedVectorCache implements VectorCache {
 
     private final long capacityBytes;
     private final LongSupplier clock;
-    private Supplier<@Nullable Content> held = () -> null;
+    private Supplier<@Nullable CachedBlocks> held = () -> null;
 
     /** Returns a cache that the garbage collector empties before the heap runs out. */
     public static SharedVectorCache soft(long capacityBytes) {
@@ -68,7 +68,7 @@ public final class SharedVectorCache implements VectorCache {
     /** Returns a cache whose content follows from its calls and its clock alone. */
     public static SharedVectorCache deterministic(long capacityBytes, LongSupplier nanos) {
         SharedVectorCache cache = new SharedVectorCache(capacityBytes, nanos);
-        Content content = new Content();
+        CachedBlocks content = new CachedBlocks();
         cache.held = () -> content;
         return cache;
     }
@@ -78,10 +78,10 @@ public final class SharedVectorCache implements VectorCache {
         this.clock = clock;
     }
 
-    private Content content() {
-        Content content = held.get();
+    private CachedBlocks content() {
+        CachedBlocks content = held.get();
         if (content == null) {
-            content = new Content();
+            content = new CachedBlocks();
             held = new SoftReference<>(content)::get;
         }
         return content;
@@ -90,13 +90,13 @@ public final class SharedVectorCache implements VectorCache {
     @Override
     public synchronized List<VectorBlock> find(
             Object owner, StoreRange range, PartitionRequest.PageBounds page) {
-        Content content = content();
+        CachedBlocks content = content();
         NavigableMap<byte[], VectorBlock> own = content.byOwner.get(owner);
         if (own == null) {
             return List.of();
         }
         List<VectorBlock> found = new ArrayList<>();
-        Use use = new Use(owner, clock.getAsLong());
+        LastUse use = new LastUse(owner, clock.getAsLong());
         long entries = 0;
         long bytes = 0;
         for (VectorBlock block : own.tailMap(range.from()).values()) {
@@ -113,13 +113,13 @@ public final class SharedVectorCache implements VectorCache {
 
     @Override
     public synchronized long roomBytes() {
-        long wanted = capacityBytes / PAGE_PART;
-        long free = makeRoom(content(), wanted);
+        long wanted = capacityBytes / PAGE_DIVISOR;
+        long free = evictIdle(content(), wanted);
         return free < wanted / 2 ? 0 : Math.min(free, wanted);
     }
 
     /** Evicts idle blocks until so many bytes are free, and returns how many are. */
-    private long makeRoom(Content content, long wantedBytes) {
+    private long evictIdle(CachedBlocks content, long wantedBytes) {
         while (capacityBytes - content.bytes < wantedBytes
                 && !content.uses.isEmpty()
                 && clock.getAsLong() - content.uses.firstEntry().getValue().atNanos()
@@ -131,20 +131,20 @@ public final class SharedVectorCache implements VectorCache {
 
     @Override
     public synchronized void keep(Object owner, VectorBlock block) {
-        Content content = content();
+        CachedBlocks content = content();
         drop(owner, block.range());
-        if (makeRoom(content, block.memoryBytes()) >= block.memoryBytes()) {
+        if (evictIdle(content, block.memoryBytes()) >= block.memoryBytes()) {
             content.byOwner
                     .computeIfAbsent(owner, _ -> new TreeMap<>(Arrays::compareUnsigned))
                     .put(block.range().from(), block);
-            content.uses.put(block, new Use(owner, clock.getAsLong()));
+            content.uses.put(block, new LastUse(owner, clock.getAsLong()));
             content.bytes += block.memoryBytes();
         }
     }
 
     @Override
     public synchronized void drop(Object owner, StoreRange range) {
-        Content content = content();
+        CachedBlocks content = content();
         NavigableMap<byte[], VectorBlock> own = content.byOwner.get(owner);
         if (own == null) {
             return;

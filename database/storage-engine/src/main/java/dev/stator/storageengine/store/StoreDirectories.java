@@ -71,8 +71,8 @@ record StoreDirectories(Path store) {
     /**
      * Returns where the next exchange keeps the damaged store.
      *
-     * <p>The name without a number stays free. A version that knows no {@link Holes} moves the copy
-     * there, and would delete it if the name were taken.
+     * <p>The name without a number stays free. A version that knows no {@link UnreadableRanges}
+     * moves the copy there, and would delete it if the name were taken.
      */
     Path nextAsideOfSalvage() {
         return freeName(beside(ASIDE + "-1"));

@@ -48,9 +48,9 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
         directories.deleteSalvaging();
         RocksStoreFile.deleteAllIn(directories.store());
         try {
-            return new Opened(openSound(), Optional.empty());
+            return new Opened(openIntact(), Optional.empty());
         } catch (CorruptStoreException e) {
-            return salvageOrBeginAnew(e);
+            return salvageOrStartEmpty(e);
         }
     }
 
@@ -58,13 +58,13 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
      * Opens the store, or the complete copy that takes its place. On a full disk the result is
      * read-only.
      */
-    RocksPartitionStore openSound() throws IOException {
+    RocksPartitionStore openIntact() throws IOException {
         try {
             directories.finishExchange();
-            checkRoom();
+            checkSpace();
             return RocksPartitionStore.open(directories.store(), options);
         } catch (IOException e) {
-            if (!lacksRoom(e)) {
+            if (!lacksSpace(e)) {
                 throw e;
             }
             RocksPartitionStore readOnly =
@@ -77,35 +77,35 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
         }
     }
 
-    void checkRoom() throws IOException {
+    void checkSpace() throws IOException {
         if (!DiskSpace.mayTake(directories.store(), OPENING_BYTES_MIN)) {
             throw new StoreFullException(
                     "the store needs %d KiB free to open".formatted(OPENING_BYTES_MIN >> 10));
         }
     }
 
-    boolean lacksRoom(IOException failure) {
+    boolean lacksSpace(IOException failure) {
         return failure instanceof StoreFullException
                 || (!(failure instanceof CorruptStoreException)
                         && DiskSpace.isExhaustedBy(failure, directories.store()));
     }
 
-    private Opened salvageOrBeginAnew(IOException damage) throws IOException {
+    private Opened salvageOrStartEmpty(IOException damage) throws IOException {
         RocksPartitionStore damaged;
         try {
             damaged = RocksPartitionStore.openDamaged(directories.present(), options);
         } catch (CorruptStoreException e) {
-            return beginAnew(damage);
+            return startEmpty(damage);
         }
         Salvager salvager = new Salvager(damaged, directories, options, new ReentrantLock());
-        if (!salvager.hasRoom()) {
+        if (!salvager.hasSpace()) {
             return new Opened(damaged, Optional.of(damage));
         }
         logSalvage(damage);
         try {
             salvager.copy(directories::completeSalvage);
         } catch (IOException e) {
-            if (lacksRoom(e)) {
+            if (lacksSpace(e)) {
                 return new Opened(damaged, Optional.of(damage));
             }
             damaged.closeWithoutFlush();
@@ -113,18 +113,18 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
         }
         damaged.closeWithoutFlush();
         Path aside = directories.nextAsideOfSalvage();
-        RocksPartitionStore salvaged = openSound();
-        if (salvaged.hasOnlyHoles() && !salvaged.isReadOnly()) {
+        RocksPartitionStore salvaged = openIntact();
+        if (salvaged.hasLostAllRows() && !salvaged.isReadOnly()) {
             salvaged.closeWithoutFlush(); // Snapshots fill a store faster than repairs do.
-            return beginAnew(damage);
+            return startEmpty(damage);
         }
         logSalvaged(salvaged, aside);
         return new Opened(salvaged, Optional.empty());
     }
 
     /** Room is checked first, or each attempt would set the remains of the last one aside. */
-    private Opened beginAnew(IOException damage) throws IOException {
-        checkRoom();
+    private Opened startEmpty(IOException damage) throws IOException {
+        checkSpace();
         LOG.error(
                 "the store {} is damaged and starts empty; the other replicas of its partitions rebuild it. Until then its files are kept as {}. {}",
                 directories.store(),
@@ -146,7 +146,7 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
                 "the store {} is salvaged, and lacks {} ranges of keys. Its old files are kept as {}"
                         + " until other replicas have supplied these",
                 directories.store(),
-                salvaged.holes().keys().ranges().size(),
+                salvaged.unreadable().keys().ranges().size(),
                 aside);
     }
 }

@@ -5,7 +5,7 @@ package dev.stator.storageengine.store;
  *
  * @param fileBytes of its table files
  * @param cacheBytes that its block cache holds
- * @param newestFiles of level 0, each of which a read may have to ask
+ * @param level0Files of level 0, each of which a read may have to ask
  * @param pendingCompactionBytes that compactions have to write until all levels have their size
  * @param stalledMicros for which writes have waited for flushes and compactions
  */
@@ -13,7 +13,7 @@ public record StoreStatus(
         Gets gets,
         long fileBytes,
         long cacheBytes,
-        long newestFiles,
+        long level0Files,
         long pendingCompactionBytes,
         long stalledMicros) {
 

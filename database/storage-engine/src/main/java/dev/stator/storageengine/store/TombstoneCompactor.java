@@ -75,8 +75,8 @@ final class TombstoneCompactor {
     private void compact(StoreRange range) {
         long beganNanos = System.nanoTime();
         try {
-            if (throttle.hasRoom()) {
-                throttle.hurry();
+            if (throttle.hasSpace()) {
+                throttle.makeUrgent();
                 db.compactRange(items, range.from(), range.to(), options);
             }
         } catch (RocksDBException e) {

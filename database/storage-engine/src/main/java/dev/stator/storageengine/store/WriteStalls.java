@@ -25,12 +25,12 @@ final class WriteStalls {
         this.usual = usual;
     }
 
-    void adjust(boolean compactionsLackRoom) throws RocksDBException {
-        if (!compactionsLackRoom && !areOff) {
+    void adjust(boolean compactionsLackSpace) throws RocksDBException {
+        if (!compactionsLackSpace && !areOff) {
             return;
         }
         long files = Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
-        boolean areMany = files >= BackgroundRate.NEWEST_FILES_MAX;
+        boolean areMany = files >= BackgroundRate.LEVEL0_FILES_MAX;
         if (areMany != areOff) {
             areOff = areMany; // The options hold even where their file cannot be written.
             db.setOptions(

@@ -24,7 +24,7 @@ final class FrameFormat {
     static final int HEADER_BYTES = 20;
 
     private static final int CHECKSUM_BYTES = 4;
-    private static final int BINDING_BYTES = 32;
+    private static final int PREFIX_BYTES = 32;
     private static final int OFFSET_AT = 24;
     private static final long SYNC_POINT = (long) FrameKind.SYNC_POINT.code << 24;
     private static final long SEAL = (long) FrameKind.SEAL.code << 24;
@@ -32,7 +32,7 @@ final class FrameFormat {
     private final CRC32C crc = new CRC32C();
     // The binding, then the header without the checksum: one update for both.
     private final ByteBuffer head =
-            ByteBuffer.allocate(BINDING_BYTES + HEADER_BYTES - CHECKSUM_BYTES);
+            ByteBuffer.allocate(PREFIX_BYTES + HEADER_BYTES - CHECKSUM_BYTES);
 
     FrameFormat(UUID node, long segment) {
         head.putLong(node.getMostSignificantBits())
@@ -45,23 +45,23 @@ final class FrameFormat {
      *
      * @param length of the payload, in bytes
      */
-    record Head(FrameKind kind, long groupId, int length) {}
+    record Header(FrameKind kind, long groupId, int length) {}
 
     /**
      * Puts the header of a frame that will stand at the given offset of the segment.
      *
      * @param payload begins with that of the frame
      */
-    void putHeader(ByteBuffer target, long offset, Head frame, byte[] payload) {
+    void putHeader(ByteBuffer target, long offset, Header frame, byte[] payload) {
         head.putLong(OFFSET_AT, offset)
-                .putInt(BINDING_BYTES, frame.length())
-                .putInt(BINDING_BYTES + 4, frame.kind().code << 24)
-                .putLong(BINDING_BYTES + 8, frame.groupId());
+                .putInt(PREFIX_BYTES, frame.length())
+                .putInt(PREFIX_BYTES + 4, frame.kind().code << 24)
+                .putLong(PREFIX_BYTES + 8, frame.groupId());
         crc.reset();
         crc.update(head.clear());
         crc.update(payload, 0, frame.length());
         target.putInt((int) crc.getValue());
-        target.put(head.position(BINDING_BYTES));
+        target.put(head.position(PREFIX_BYTES));
     }
 
     /**
@@ -70,7 +70,7 @@ final class FrameFormat {
      */
     boolean isValid(ByteBuffer source, int index, int payloadLength, long offset) {
         head.putLong(OFFSET_AT, offset);
-        head.put(BINDING_BYTES, source, index + CHECKSUM_BYTES, HEADER_BYTES - CHECKSUM_BYTES);
+        head.put(PREFIX_BYTES, source, index + CHECKSUM_BYTES, HEADER_BYTES - CHECKSUM_BYTES);
         crc.reset();
         crc.update(head.clear());
         crc.update(source.slice(index + HEADER_BYTES, payloadLength));
@@ -78,7 +78,7 @@ final class FrameFormat {
     }
 
     /** Whether a sync point or a seal may begin there, by one look: all but the checksum. */
-    static boolean maySyncPoint(ByteBuffer source, int index) {
+    static boolean mayBeSyncPoint(ByteBuffer source, int index) {
         long lengthAndKind = source.getLong(index + 4);
         return lengthAndKind == SYNC_POINT || lengthAndKind == SEAL;
     }

@@ -20,7 +20,7 @@ enum FrameKind {
     /**
      * Segments before the one whose number stands in place of the group are given up. No payload.
      */
-    TRIM(6);
+    TRUNCATE(6);
 
     private static final FrameKind[] BY_CODE = byCode();
 

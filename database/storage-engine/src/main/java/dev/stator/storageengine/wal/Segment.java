@@ -113,6 +113,6 @@ final class Segment {
         if (header.number() != number) {
             throw new CorruptWalException(file.name(), 0, "it is segment " + header.number());
         }
-        return header.marked();
+        return header.flag();
     }
 }

@@ -99,7 +99,7 @@ final class SegmentReader {
     private long syncPointFrom(long from) throws IOException {
         for (long offset = from; isLoaded(offset, FrameFormat.HEADER_BYTES); offset++) {
             int index = (int) (offset - windowStart);
-            if (FrameFormat.maySyncPoint(window, index)
+            if (FrameFormat.mayBeSyncPoint(window, index)
                     && format.isValid(window, index, 0, offset)) {
                 return offset;
             }

@@ -36,32 +36,33 @@ final class SegmentWriter {
     /** Up to here the file has blocks. */
     private long allocated;
 
-    private SegmentWriter(DiskFile file, UUID node, long number, WriteSpace space) {
+    private SegmentWriter(DiskFile file, UUID node, long number, WriteBuffer writeBuffer) {
         this.file = file;
         this.number = number;
-        this.preallocationBytes = space.preallocationBytes();
+        this.preallocationBytes = writeBuffer.preallocationBytes();
         this.format = new FrameFormat(node, number);
-        this.buffer = space.buffer();
+        this.buffer = writeBuffer.buffer();
     }
 
     /**
      * Goes on with a segment.
      *
      * @param end where the next frame is to stand
-     * @param space the writer's while it is in use
+     * @param writeBuffer the writer's while it is in use
      */
-    static SegmentWriter open(Disk disk, UUID node, long number, long end, WriteSpace space)
+    static SegmentWriter open(Disk disk, UUID node, long number, long end, WriteBuffer writeBuffer)
             throws IOException {
         String name = Segment.name(number);
         int begun = (int) (end % PAGE_BYTES);
-        ByteBuffer buffer = space.buffer().clear().limit(begun);
+        ByteBuffer buffer = writeBuffer.buffer().clear().limit(begun);
         long size;
         try (DiskFile file = disk.open(name)) {
             size = file.size();
             file.read(buffer, end - begun);
         }
         buffer.limit(buffer.capacity());
-        SegmentWriter writer = new SegmentWriter(disk.openForPages(name), node, number, space);
+        SegmentWriter writer =
+                new SegmentWriter(disk.openForPages(name), node, number, writeBuffer);
         writer.bufferStart = end - begun;
         writer.written = end;
         writer.allocated = size / PAGE_BYTES * PAGE_BYTES;
@@ -69,10 +70,10 @@ final class SegmentWriter {
     }
 
     /** What passes from the writer of one segment to that of the next. */
-    record WriteSpace(ByteBuffer buffer, int preallocationBytes) {
-        static WriteSpace of(WalOptions options) {
+    record WriteBuffer(ByteBuffer buffer, int preallocationBytes) {
+        static WriteBuffer of(WalOptions options) {
             // Besides what is new, the beginning of the first page.
-            return new WriteSpace(
+            return new WriteBuffer(
                     pages(options.writeBufferBytes() + PAGE_BYTES), options.preallocationBytes());
         }
     }
@@ -102,7 +103,7 @@ final class SegmentWriter {
         if (buffer.remaining() < FrameFormat.HEADER_BYTES) {
             write();
         }
-        format.putHeader(buffer, end(), new FrameFormat.Head(kind, groupId, length), payload);
+        format.putHeader(buffer, end(), new FrameFormat.Header(kind, groupId, length), payload);
         int from = 0;
         while (length - from > buffer.remaining()) {
             int part = buffer.remaining();

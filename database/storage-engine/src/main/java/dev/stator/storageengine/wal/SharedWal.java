@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * whose end it is filled with zeros. After every successful sync stands a <em>sync point</em>: a
  * frame which says that everything before it was durable when it was written. It is not synced
  * itself: it is written, and becomes durable, with the batch that follows. Where none follows soon,
- * {@link #settle} writes it. A segment that is full is ended by a <em>seal</em>, a sync point that
- * names the next segment, which was created before.
+ * {@link #writeSyncPoint} writes it. A segment that is full is ended by a <em>seal</em>, a sync
+ * point that names the next segment, which was created before.
  *
  * <p>Writes go past the page cache where the file system lets them ({@link Disk#openForPages});
  * what follows holds where it does not, too.
@@ -87,7 +87,7 @@ public final class SharedWal implements AutoCloseable {
     private final Disk disk;
     private final UUID node;
     private final WalOptions options;
-    private final SegmentWriter.WriteSpace space;
+    private final SegmentWriter.WriteBuffer writeBuffer;
     private final GroupSegments groups;
     private final SpareFiles spares;
     private final WalRecovery recovery;
@@ -107,7 +107,7 @@ public final class SharedWal implements AutoCloseable {
         this.spares = new SpareFiles(disk);
         this.recovery = recovered.report();
         this.oldest = recovered.firstSegment();
-        this.space = SegmentWriter.WriteSpace.of(options);
+        this.writeBuffer = SegmentWriter.WriteBuffer.of(options);
         WalReplay.ActiveSegment last = recovered.active();
         this.active = writer(last.number(), last.end());
         this.syncedEnd = last.end();
@@ -127,13 +127,13 @@ public final class SharedWal implements AutoCloseable {
         if (Segment.numbers(disk).isEmpty()) {
             Segment.create(disk, node, Segment.FIRST, null);
         }
-        return open(disk, node, options, new NothingExpected());
+        return open(disk, node, options, new IgnoringVisitor());
     }
 
     /** Fails as {@link #create} does, and changes nothing. */
     public static void checkUnused(Disk disk, UUID node) throws IOException {
         if (!Segment.numbers(disk).isEmpty()
-                && new WalReplay(disk, node, new NothingExpected()).read() > 0) {
+                && new WalReplay(disk, node, new IgnoringVisitor()).read() > 0) {
             throw new IOException("the log of a node that never started holds records");
         }
     }
@@ -191,7 +191,7 @@ public final class SharedWal implements AutoCloseable {
 
     private void append(FrameKind kind, long groupId, byte[] payload, int length)
             throws IOException {
-        checkSound();
+        checkNotFailed();
         try {
             active.append(kind, groupId, payload, length);
         } catch (IOException e) {
@@ -215,7 +215,7 @@ public final class SharedWal implements AutoCloseable {
      * @throws WalFailedException where the log had failed before
      */
     public void sync() throws IOException {
-        checkSound();
+        checkNotFailed();
         if (unsyncedBytes() == 0) {
             return;
         }
@@ -237,8 +237,8 @@ public final class SharedWal implements AutoCloseable {
      *
      * @throws WalFailedException where the log had failed before
      */
-    public void settle() throws IOException {
-        checkSound();
+    public void writeSyncPoint() throws IOException {
+        checkNotFailed();
         try {
             active.write();
         } catch (IOException e) {
@@ -262,7 +262,7 @@ public final class SharedWal implements AutoCloseable {
     }
 
     private SegmentWriter writer(long number, long end) throws IOException {
-        return SegmentWriter.open(disk, node, number, end, space);
+        return SegmentWriter.open(disk, node, number, end, writeBuffer);
     }
 
     /** At which size a segment is closed. */
@@ -288,7 +288,7 @@ public final class SharedWal implements AutoCloseable {
      * Where there are any, everything appended so far is synced on the way.
      */
     public int deleteReleasedSegments() throws IOException {
-        checkSound();
+        checkNotFailed();
         long needed = groups.oldestNeeded(active.number());
         if (needed == oldest) {
             return 0;
@@ -300,7 +300,7 @@ public final class SharedWal implements AutoCloseable {
                 "no segment is deleted that is written to, or that a group needs",
                 oldest,
                 needed);
-        append(FrameKind.TRIM, needed, NO_PAYLOAD, 0);
+        append(FrameKind.TRUNCATE, needed, NO_PAYLOAD, 0);
         sync();
         Invariants.check(
                 unsyncedBytes() == 0,
@@ -334,7 +334,7 @@ public final class SharedWal implements AutoCloseable {
         }
     }
 
-    private void checkSound() throws WalFailedException {
+    private void checkNotFailed() throws WalFailedException {
         if (failure != null) {
             throw new WalFailedException(failure);
         }
@@ -345,7 +345,7 @@ public final class SharedWal implements AutoCloseable {
         return cause;
     }
 
-    private static final class NothingExpected implements WalVisitor {
+    private static final class IgnoringVisitor implements WalVisitor {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {}
 

@@ -27,9 +27,9 @@ public final class WalReader implements AutoCloseable {
     /** Receives the records in their order. */
     public interface Visitor {
         /**
-         * @param place what {@link #payloadAt} takes
+         * @param address what {@link #payloadAt} takes
          */
-        void record(long groupId, byte[] payload, long place);
+        void record(long groupId, byte[] payload, long address);
 
         /** See {@link WalVisitor#forgotten}. */
         void forgotten(long groupId);
@@ -88,7 +88,7 @@ public final class WalReader implements AutoCloseable {
                 case SEAL -> {
                     return true;
                 }
-                case SYNC_POINT, TRIM -> {}
+                case SYNC_POINT, TRUNCATE -> {}
             }
             offset = frame.end();
         }
@@ -96,9 +96,9 @@ public final class WalReader implements AutoCloseable {
     }
 
     /** Reads a record that was visited once more. */
-    public byte[] payloadAt(long place) throws IOException {
-        long number = place >>> OFFSET_BITS;
-        long offset = place - (number << OFFSET_BITS);
+    public byte[] payloadAt(long address) throws IOException {
+        long number = address >>> OFFSET_BITS;
+        long offset = address - (number << OFFSET_BITS);
         SegmentReader.Frame frame = segment(number).frameAt(offset);
         if (frame == null) {
             throw new CorruptWalException(

@@ -82,7 +82,7 @@ final class WalReplay {
             }
         }
         disk.syncDirectory();
-        settle(last);
+        makeDurable(last);
         return new Result(first, last, groups, new WalRecovery(records, tornTail));
     }
 
@@ -133,7 +133,7 @@ final class WalReplay {
                 groups.forget(group);
                 visitor.forgotten(group);
             }
-            case TRIM -> {
+            case TRUNCATE -> {
                 if (group < first || group > segment) {
                     throw new CorruptWalException(
                             Segment.name(segment),
@@ -212,9 +212,9 @@ final class WalReplay {
      * point included: it was written after the sync that it stands for. Cuts off everything else,
      * also where nothing else is seen: an earlier cut may not have reached the device.
      */
-    private void settle(ActiveSegment last) throws IOException {
+    private void makeDurable(ActiveSegment last) throws IOException {
         if (last.end == Segment.HEADER_BYTES && last.number > first) {
-            settleSeal(last.number - 1);
+            makeSealDurable(last.number - 1);
         }
         try (DiskFile file = disk.open(Segment.name(last.number))) {
             SegmentReader reader = new SegmentReader(file, node, last.number);
@@ -224,7 +224,7 @@ final class WalReplay {
         }
     }
 
-    private void settleSeal(long number) throws IOException {
+    private void makeSealDurable(long number) throws IOException {
         try (DiskFile file = disk.open(Segment.name(number))) {
             SegmentReader reader = new SegmentReader(file, node, number);
             reader.rewrite(sealOffset, sealOffset + FrameFormat.HEADER_BYTES);

@@ -62,7 +62,7 @@ class BacklogTest {
 
     private void keep(long first, long last) throws IOException {
         assertThat(backlog.keep(GROUP, entries(first, last), 0)).isTrue();
-        backlog.tidy(0, Long.MAX_VALUE);
+        backlog.cleanUp(0, Long.MAX_VALUE);
     }
 
     private List<Long> kept() {
@@ -80,7 +80,7 @@ class BacklogTest {
     void aDirectoryWithTheFilesOfStreamsIsNotEmptied() throws IOException {
         try (ChangeLog same =
                 ChangeLog.open(disk, streams.node(), streams.options(), losses::add)) {
-            same.give(GROUP, entries(1, 1).getFirst(), 0);
+            same.add(GROUP, entries(1, 1).getFirst(), 0);
         }
         disk.create("foreign").close();
 
@@ -96,7 +96,7 @@ class BacklogTest {
         backlog = Backlog.open(disk, streams, losses::add);
         assertThat(kept()).containsExactly(1L, 2L, 3L);
 
-        backlog.tidy(ShardPort.BACKLOG_KEPT.toMillis(), Long.MAX_VALUE);
+        backlog.cleanUp(ShardPort.BACKLOG_KEPT.toMillis(), Long.MAX_VALUE);
 
         assertThat(backlog.has(GROUP)).isFalse();
         assertThat(disk.list()).isEmpty();
@@ -115,10 +115,10 @@ class BacklogTest {
         keep(1, 30);
         keep(31, 60);
 
-        entries(1, 40).forEach(entry -> streams.give(new GroupId(8), entry, 0));
+        entries(1, 40).forEach(entry -> streams.add(new GroupId(8), entry, 0));
         streams.flush();
-        streams.tidy(0, _ -> true);
-        backlog.tidy(0, Long.MAX_VALUE);
+        streams.cleanUp(0, _ -> true);
+        backlog.cleanUp(0, Long.MAX_VALUE);
 
         assertThat(kept()).hasSize(30).startsWith(31L);
         assertThat(backlog.sizeBytes() + streams.status().bytes()).isLessThan(BUDGET_BYTES);
@@ -129,7 +129,7 @@ class BacklogTest {
     void aFullDiskGetsAllItsRoomBack() throws IOException {
         keep(1, 30);
 
-        backlog.tidy(0, -1);
+        backlog.cleanUp(0, -1);
 
         assertThat(disk.list()).isEmpty();
         assertThat(backlog.keep(GROUP, entries(31, 31), 0)).isFalse();
@@ -139,7 +139,7 @@ class BacklogTest {
     void nothingIsWrittenIntoTheRoomThatLogAndStoreNeed() throws IOException {
         backlog.keep(GROUP, entries(1, 30), 0);
 
-        backlog.tidy(0, 40_000);
+        backlog.cleanUp(0, 40_000);
 
         assertThat(disk.list()).isEmpty();
         assertThat(backlog.has(GROUP)).isFalse();
@@ -226,8 +226,8 @@ class BacklogTest {
         backlog.keep(GROUP, entries(1, 1), 0);
         backlog.flush(Long.MAX_VALUE);
         backlog.keep(GROUP, entries(2, 2), 0);
-        backlog.tidy(0, -1);
-        backlog.tidy(0, Long.MAX_VALUE);
+        backlog.cleanUp(0, -1);
+        backlog.cleanUp(0, Long.MAX_VALUE);
 
         keep(5, 5);
 

@@ -107,7 +107,7 @@ class ChangeLogCrashTest {
                     give(log, i % GROUPS);
                     if (i % 3 == 2) {
                         flush(log);
-                        log.tidy(millis, _ -> true);
+                        log.cleanUp(millis, _ -> true);
                     }
                 }
             } catch (IOException injected) {
@@ -133,7 +133,7 @@ class ChangeLogCrashTest {
             switch (random.nextInt(10)) {
                 case 0, 1 -> flush(log);
                 case 2 -> {
-                    log.tidy(millis, _ -> true);
+                    log.cleanUp(millis, _ -> true);
                     counts.sealed += (int) sealedFiles();
                 }
                 case 3 -> {
@@ -162,7 +162,7 @@ class ChangeLogCrashTest {
         private void give(ChangeLog log, long group) {
             millis++;
             long lsn = history.lastLsn(group) + 1 + random.nextInt(3);
-            log.give(new GroupId(group), history.next(group, lsn), millis);
+            log.add(new GroupId(group), history.next(group, lsn), millis);
         }
 
         private void flush(ChangeLog log) throws IOException {

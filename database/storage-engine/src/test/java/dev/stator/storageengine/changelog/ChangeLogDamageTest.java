@@ -50,12 +50,12 @@ class ChangeLogDamageTest {
             for (int i = 0; i < ENTRIES; i++) {
                 for (long group = 1; group <= GROUPS; group++) {
                     long lsn = history.lastLsn(group) + 2;
-                    log.give(new GroupId(group), history.next(group, lsn), GivenHistory.MILLIS);
+                    log.add(new GroupId(group), history.next(group, lsn), GivenHistory.MILLIS);
                 }
             }
             log.flush();
         }
-        log.tidy(GivenHistory.MILLIS, _ -> true);
+        log.cleanUp(GivenHistory.MILLIS, _ -> true);
         log.close();
         disk.killProcess();
         String file = GivenHistory.files(disk).getFirst();
@@ -101,7 +101,7 @@ class ChangeLogDamageTest {
         disk.flipBit(file, (size - RecordFormat.HEAD_BYTES - 1) * 8L);
         ChangeLog log = GivenHistory.open(disk, SEALED_AT_ONCE);
         assertThat(log.isComplete()).isFalse();
-        log.begins(new GroupId(1), history.lastLsn(1), GivenHistory.MILLIS);
+        log.beginAt(new GroupId(1), history.lastLsn(1), GivenHistory.MILLIS);
         assertThat(history.check(log, 1, 0, history.lastLsn(1))).isEqualTo(history.lastLsn(1));
         assertThat(history.check(log, 2, 0, history.lastLsn(2))).isZero();
     }
@@ -136,8 +136,8 @@ class ChangeLogDamageTest {
 
     private static boolean mend(ChangeLog log, long lastLsn) {
         try {
-            log.begins(new GroupId(1), lastLsn, GivenHistory.MILLIS);
-            log.mend();
+            log.beginAt(new GroupId(1), lastLsn, GivenHistory.MILLIS);
+            log.salvageIncomplete();
             return true;
         } catch (IOException injected) {
             return false;
@@ -154,7 +154,7 @@ class ChangeLogDamageTest {
                                 new UUID(1, 1),
                                 NEVER_SEALED,
                                 _ -> {})) {
-            log.give(new GroupId(1), history.next(1, 1), GivenHistory.MILLIS);
+            log.add(new GroupId(1), history.next(1, 1), GivenHistory.MILLIS);
             log.flush();
             assertThat(log.check(_ -> true)).isEmpty();
 
@@ -194,7 +194,7 @@ class ChangeLogDamageTest {
             write(false);
         }
         ChangeLog written = GivenHistory.open(disk, options(sealed));
-        written.tidy(GivenHistory.MILLIS, _ -> true);
+        written.cleanUp(GivenHistory.MILLIS, _ -> true);
         written.close();
         disk.killProcess();
         SimulatedDisk.Image whole = disk.image();
@@ -207,9 +207,9 @@ class ChangeLogDamageTest {
             ChangeLog log = ChangeLog.open(bad, GivenHistory.NODE, options(sealed), _ -> {});
             if (!log.isComplete()) {
                 for (long group = 1; group <= GROUPS; group++) {
-                    log.begins(new GroupId(group), history.lastLsn(group), GivenHistory.MILLIS);
+                    log.beginAt(new GroupId(group), history.lastLsn(group), GivenHistory.MILLIS);
                 }
-                log.mend();
+                log.salvageIncomplete();
             }
             int missing = 0;
             for (long group = 1; group <= GROUPS; group++) {
@@ -226,7 +226,7 @@ class ChangeLogDamageTest {
     @Test
     void aFileThatWasCutLosesItsEndOnly() throws IOException {
         String file = write(true);
-        disk.cut(file, disk.content(file).length / 2);
+        disk.truncate(file, disk.content(file).length / 2);
         ChangeLog log = GivenHistory.open(disk, SEALED_AT_ONCE);
         assertThat(log.isComplete()).isFalse();
         assertThat(GivenHistory.lsns(log, 1)).hasSize(GROUPS_ENTRIES);
@@ -238,7 +238,7 @@ class ChangeLogDamageTest {
         ChangeLog log = GivenHistory.open(disk, SEALED_AT_ONCE);
         disk.flipBit(file, (ChangeFile.HEADER_BYTES + RecordFormat.HEAD_BYTES) * 8L);
         long last = history.lastLsn(1);
-        log.give(new GroupId(1), history.next(1, last + 5), GivenHistory.MILLIS);
+        log.add(new GroupId(1), history.next(1, last + 5), GivenHistory.MILLIS);
         List<Long> lsns = new ArrayList<>();
         long completeFrom =
                 log.read(new GroupId(1), 0, last + 5, (entry, _) -> lsns.add(entry.lsn()));

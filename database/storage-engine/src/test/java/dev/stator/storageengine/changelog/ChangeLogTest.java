@@ -40,7 +40,7 @@ class ChangeLogTest {
     }
 
     private void give(GroupId group, long lsn, long millis) {
-        log.give(group, history.next(group.value(), lsn), millis);
+        log.add(group, history.next(group.value(), lsn), millis);
     }
 
     private void reopen() throws IOException {
@@ -65,7 +65,7 @@ class ChangeLogTest {
         log.flush();
         give(GROUP, 9, NOW);
         assertThat(lsns(GROUP)).containsExactly(3L, 9L);
-        log.tidy(NOW, _ -> true);
+        log.cleanUp(NOW, _ -> true);
         assertThat(lsns(GROUP)).containsExactly(3L, 9L);
         assertThat(lsns(OTHER)).containsExactly(1L);
         assertThat(completeFrom(GROUP, 0)).isZero();
@@ -128,8 +128,8 @@ class ChangeLogTest {
     @Test
     void aSnapshotLeavesAGapThatIsTold() throws IOException {
         give(GROUP, 3, NOW);
-        log.begins(GROUP, 50, NOW);
-        log.begins(OTHER, 9, NOW);
+        log.beginAt(GROUP, 50, NOW);
+        log.beginAt(OTHER, 9, NOW);
         for (int look = 0; look < 3; look++) {
             assertThat(lsns(GROUP)).containsExactly(3L);
             assertThat(completeFrom(GROUP, 0)).as("the reading ends before the gap").isZero();
@@ -140,7 +140,7 @@ class ChangeLogTest {
                 log.flush();
             } else {
                 reopen();
-                log.tidy(NOW, _ -> true);
+                log.cleanUp(NOW, _ -> true);
             }
         }
         give(GROUP, 51, NOW);
@@ -153,7 +153,7 @@ class ChangeLogTest {
     void aSnapshotBelowWhatWasGivenLeavesNoGap() throws IOException {
         give(GROUP, 3, NOW);
         give(GROUP, 60, NOW);
-        log.begins(GROUP, 50, NOW);
+        log.beginAt(GROUP, 50, NOW);
         give(GROUP, 61, NOW);
         assertThat(completeFrom(GROUP, 0)).isZero();
         assertThat(lsns(GROUP)).containsExactly(3L, 60L, 61L);
@@ -164,12 +164,12 @@ class ChangeLogTest {
         give(GROUP, 3, NOW);
         give(OTHER, 5, NOW);
         log.flush();
-        log.tidy(NOW, _ -> true);
+        log.cleanUp(NOW, _ -> true);
         give(GROUP, 4, NOW + 90);
         log.flush();
-        log.tidy(NOW + 99, _ -> true);
+        log.cleanUp(NOW + 99, _ -> true);
         assertThat(lsns(GROUP)).containsExactly(3L, 4L);
-        log.tidy(NOW + 100, _ -> true);
+        log.cleanUp(NOW + 100, _ -> true);
         for (int look = 0; look < 2; look++) {
             assertThat(lsns(GROUP)).containsExactly(4L);
             assertThat(completeFrom(GROUP, 0)).isEqualTo(3);
@@ -190,7 +190,7 @@ class ChangeLogTest {
             given.add(millis);
             if (millis % 7 == 0) {
                 log.flush();
-                log.tidy(NOW + millis, _ -> true);
+                log.cleanUp(NOW + millis, _ -> true);
             }
             long oldest = millis - keptMillis;
             given.removeIf(lsn -> lsn <= oldest);
@@ -202,7 +202,7 @@ class ChangeLogTest {
     void anOldFileWhoseGroupsGoOnGoesWithoutAWrite() throws IOException {
         give(GROUP, 3, NOW);
         log.flush();
-        log.tidy(NOW, _ -> true);
+        log.cleanUp(NOW, _ -> true);
         give(GROUP, 4, NOW + 90);
         log.flush();
         give(OTHER, 1, NOW + 90);
@@ -231,10 +231,10 @@ class ChangeLogTest {
     void filesGoFirstThatMakeRoomForTheMarksOfOthers() throws IOException {
         give(OTHER, 1, NOW);
         log.flush();
-        log.tidy(NOW, _ -> true);
+        log.cleanUp(NOW, _ -> true);
         give(GROUP, 3, NOW);
         log.flush();
-        log.tidy(NOW, _ -> true);
+        log.cleanUp(NOW, _ -> true);
         give(GROUP, 4, NOW + 90);
         log.flush();
         disk.arm(SimulatedDisk.Fault.WRITE);
@@ -249,9 +249,9 @@ class ChangeLogTest {
     void aGroupThatLeftTheNodeIsForgottenWithItsLastFile() throws IOException {
         give(GROUP, 3, NOW);
         log.flush();
-        log.tidy(NOW, _ -> false);
+        log.cleanUp(NOW, _ -> false);
         assertThat(lsns(GROUP)).as("for as long as it is kept").containsExactly(3L);
-        log.tidy(NOW + 100, _ -> false);
+        log.cleanUp(NOW + 100, _ -> false);
         assertThat(completeFrom(GROUP, 0)).isEqualTo(ChangeLog.NOT_HERE);
         assertThat(log.status().files()).isZero();
         assertThat(log.lastLsns()).isEmpty();
@@ -265,7 +265,7 @@ class ChangeLogTest {
         while (log.status().filesOverBudget() < 3 && lsn < 1_000) {
             give(GROUP, ++lsn, NOW);
             log.flush();
-            log.tidy(NOW, _ -> true);
+            log.cleanUp(NOW, _ -> true);
             assertThat(log.status().bytes()).isLessThan(2_000 + 600);
         }
         assertThat(log.status().filesOverBudget()).isEqualTo(3);
@@ -281,7 +281,7 @@ class ChangeLogTest {
         for (long millis = 10; millis <= 300; millis += 10) {
             give(GROUP, millis, NOW + millis);
             log.flush();
-            log.tidy(NOW + millis, _ -> true);
+            log.cleanUp(NOW + millis, _ -> true);
         }
 
         assertThat(lsns(GROUP)).startsWith(210L).hasSize(10);
@@ -299,7 +299,7 @@ class ChangeLogTest {
         give(GROUP, 4, NOW + 10);
         log.flush();
         if (sealed) {
-            log.tidy(NOW, _ -> false);
+            log.cleanUp(NOW, _ -> false);
         }
         if (restarted) {
             reopen();
@@ -318,12 +318,12 @@ class ChangeLogTest {
         ChangeLogOptions roomy = new ChangeLogOptions(1, 1_000, 100, 1 << 30);
         log = GivenHistory.open(disk, roomy);
         byte[] large = new byte[3 << 20];
-        log.give(GROUP, new LogEntry(1, Ballot.NONE, LogEntry.Kind.COMMAND, large), NOW);
+        log.add(GROUP, new LogEntry(1, Ballot.NONE, LogEntry.Kind.COMMAND, large), NOW);
         for (long group = 100; group < 1_100; group++) {
             give(new GroupId(group), 1, NOW);
         }
         log.flush();
-        log.tidy(NOW, _ -> true);
+        log.cleanUp(NOW, _ -> true);
         reopen();
 
         List<Integer> lengths = new ArrayList<>();
@@ -377,7 +377,7 @@ class ChangeLogTest {
                 };
         log = ChangeLog.open(counting, GivenHistory.NODE, SHORT, _ -> {});
         for (long lsn = 1; lsn <= 3; lsn++) {
-            log.tidy(NOW, _ -> true);
+            log.cleanUp(NOW, _ -> true);
             give(GROUP, lsn, NOW);
             log.flush();
         }
@@ -461,10 +461,10 @@ class ChangeLogTest {
                 readers.add(follow(shared, last));
             }
             for (long lsn = 1; lsn <= last; lsn++) {
-                shared.give(GROUP, GivenHistory.entry(GROUP.value(), lsn), NOW);
+                shared.add(GROUP, GivenHistory.entry(GROUP.value(), lsn), NOW);
                 if (lsn % 100 == 0) {
                     shared.flush();
-                    shared.tidy(NOW, _ -> true);
+                    shared.cleanUp(NOW, _ -> true);
                 }
             }
             for (CompletableFuture<Long> reader : readers) {

@@ -63,13 +63,13 @@ final class GivenHistory {
     /** The LSNs that a log tells of a group, those behind gaps included. */
     static List<Long> lsns(ChangeLog log, long group) throws IOException {
         List<LogEntry> told = new ArrayList<>();
-        readAll(log, new GroupId(group), new GroupReading.Range(0, Long.MAX_VALUE - 1), told);
+        readAll(log, new GroupId(group), new GroupReader.Range(0, Long.MAX_VALUE - 1), told);
         return told.stream().map(LogEntry::lsn).toList();
     }
 
     /** Goes on where a reading ends before a gap; returns from which LSN on nothing is missing. */
     private static long readAll(
-            ChangeLog log, GroupId group, GroupReading.Range range, List<LogEntry> told)
+            ChangeLog log, GroupId group, GroupReader.Range range, List<LogEntry> told)
             throws IOException {
         long complete = 0;
         Optional<Long> from = Optional.of(range.afterLsn());
@@ -88,7 +88,7 @@ final class GivenHistory {
     long check(ChangeLog log, long group, long afterLsn, long toLsn) throws IOException {
         List<LogEntry> told = new ArrayList<>();
         long completeFrom =
-                readAll(log, new GroupId(group), new GroupReading.Range(afterLsn, toLsn), told);
+                readAll(log, new GroupId(group), new GroupReader.Range(afterLsn, toLsn), told);
         NavigableMap<Long, LogEntry> given =
                 groups.getOrDefault(group, new TreeMap<>()).subMap(afterLsn, false, toLsn, true);
         long before = afterLsn;

@@ -60,7 +60,7 @@ class DurableFileTest {
             simulated.flipBit("f", bit);
         }
         for (int cut = size - 1; cut >= 0; cut--) {
-            simulated.cut("f", cut);
+            simulated.truncate("f", cut);
             assertThatThrownBy(file::read).isInstanceOf(DamagedFileException.class);
         }
     }

@@ -95,7 +95,7 @@ class BackgroundRateTest {
 
         rate.onDeletes(1_000, nowNanos);
         nowNanos += 59 * SECOND_NANOS;
-        assertThat(with(LITTLE)).isEqualTo(BackgroundRate.BYTES_PER_SECOND_HURRIED);
+        assertThat(with(LITTLE)).isEqualTo(BackgroundRate.BYTES_PER_SECOND_URGENT);
 
         nowNanos += 2 * SECOND_NANOS;
         assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);

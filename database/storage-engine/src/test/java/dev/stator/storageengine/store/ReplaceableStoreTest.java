@@ -92,7 +92,7 @@ class ReplaceableStoreTest {
                 assertThat(store.wasReplaced()).isTrue();
                 write(store, 1, KEY);
                 store.flush();
-                store.whole();
+                store.onAllReplicasIntact();
                 assertThat(store.wasReplaced()).isFalse();
             }
             assertThat(parent).isDirectoryContaining(path -> path.equals(directory));
@@ -151,7 +151,7 @@ class ReplaceableStoreTest {
 
         try (ReplaceableStore store = open()) {
             assertThat(store.wasReplaced()).isTrue();
-            store.whole();
+            store.onAllReplicasIntact();
         }
 
         assertThat(gone).doesNotExist();

@@ -52,7 +52,7 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
 
     private static StoreBatch beginningOfSnapshot(String from, String to) {
         List<RangeDelete> all = List.of(new RangeDelete(key(from), key(to)));
-        return new StoreBatch(1, 0, StorePosition.VOID.state(), List.of(), all);
+        return new StoreBatch(1, 0, StorePosition.NO_STORE.state(), List.of(), all);
     }
 
     private static List<StoreWrite> row(String key) {
@@ -67,7 +67,7 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
         file.append(row("k"));
         file.finish();
         store().ingest(file);
-        assertThat(((RocksPartitionStore) store()).newestFiles()).isZero();
+        assertThat(((RocksPartitionStore) store()).level0Files()).isZero();
     }
 
     @Test

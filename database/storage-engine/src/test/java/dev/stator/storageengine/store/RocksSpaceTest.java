@@ -158,10 +158,10 @@ class RocksSpaceTest {
             write(1, 1);
             store.flush();
         }
-        assertThat(store.newestFiles()).isEqualTo(flushes);
+        assertThat(store.level0Files()).isEqualTo(flushes);
         until(() -> {
             store.fitInto(SHORT_BYTES);
-            return store.newestFiles() == 0;
+            return store.level0Files() == 0;
         });
     }
 

@@ -92,7 +92,7 @@ class RocksThrottleTest {
             write(MIB / 4);
             store.flush();
         }
-        await(() -> store.newestFiles() == 0);
+        await(() -> store.level0Files() == 0);
 
         // Four are written, these are read, and one is written again.
         assertThat(store.settings().limiter.getTotalBytesThrough())

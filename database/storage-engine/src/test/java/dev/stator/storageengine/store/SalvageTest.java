@@ -171,12 +171,12 @@ class SalvageTest {
         flip(directory, 5);
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             salvage(store);
-            store.whole();
+            store.onAllReplicasIntact();
             assertThat(directory.resolveSibling("store.damaged-1")).isNotEmptyDirectory();
 
             RangeDelete hole = new RangeDelete(store.damage().ranges().getFirst());
             store.write(List.of(new StoreBatch(GROUP, lsn, List.of(put(5)), List.of(hole))));
-            store.whole();
+            store.onAllReplicasIntact();
             assertThat(directory.resolveSibling("").toFile().list()).containsExactly("store");
         }
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {

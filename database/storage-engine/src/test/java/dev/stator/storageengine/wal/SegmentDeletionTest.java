@@ -131,7 +131,7 @@ class SegmentDeletionTest {
         long torn = wal.end() + FrameFormat.HEADER_BYTES;
         wal.append(1, false, toEndOfPage(wal));
         wal.append(1, false, payload(++number));
-        wal.settle();
+        wal.writeSyncPoint();
         disk.killProcess();
         disk.flipBit(segment, torn * Byte.SIZE); // Never reached the disk, unlike what follows it.
 

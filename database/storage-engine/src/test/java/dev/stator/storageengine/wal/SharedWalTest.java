@@ -112,7 +112,7 @@ class SharedWalTest {
                 }
                 wal.sync();
                 if (random.nextBoolean()) {
-                    wal.settle();
+                    wal.writeSyncPoint();
                 }
             }
         }
@@ -253,7 +253,7 @@ class SharedWalTest {
                 .isInstanceOf(WalFailedException.class);
         assertThatThrownBy(() -> wal.forget(1)).isInstanceOf(WalFailedException.class);
         assertThatThrownBy(wal::deleteReleasedSegments).isInstanceOf(WalFailedException.class);
-        assertThatThrownBy(wal::settle).isInstanceOf(WalFailedException.class);
+        assertThatThrownBy(wal::writeSyncPoint).isInstanceOf(WalFailedException.class);
         wal.close();
     }
 

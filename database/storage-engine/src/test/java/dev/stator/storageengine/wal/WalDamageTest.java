@@ -100,7 +100,7 @@ class WalDamageTest {
         int first = Integer.MAX_VALUE;
         for (int size = disk.content(last).length; size >= Segment.HEADER_BYTES; size--) {
             disk.restore(image);
-            disk.cut(last, size);
+            disk.truncate(last, size);
             List<Entry> replayed = WalHistory.replay(disk, SMALL);
             assertThat(replayed)
                     .as("cut at %d", size)
@@ -121,7 +121,7 @@ class WalDamageTest {
         String first = disk.list("").getFirst();
         for (int size = disk.content(first).length - 1; size >= 0; size--) {
             disk.restore(image);
-            disk.cut(first, size);
+            disk.truncate(first, size);
             assertThatThrownBy(() -> WalHistory.replay(disk, SMALL))
                     .as("cut at %d", size)
                     .isInstanceOf(CorruptWalException.class);
@@ -129,7 +129,7 @@ class WalDamageTest {
         String last = disk.list("").getLast();
         for (int size = Segment.HEADER_BYTES - 1; size >= 0; size--) {
             disk.restore(image);
-            disk.cut(last, size);
+            disk.truncate(last, size);
             assertThatThrownBy(() -> WalHistory.replay(disk, SMALL))
                     .as("cut at %d", size)
                     .isInstanceOf(CorruptWalException.class);
@@ -180,7 +180,7 @@ class WalDamageTest {
         SharedWal wal = SharedWal.create(disk.open(), NODE, roomy);
         wal.append(1, false, payload(1));
         wal.sync();
-        wal.settle();
+        wal.writeSyncPoint();
         String file = disk.list("").getFirst();
         int syncPoint = Segment.HEADER_BYTES + FrameFormat.HEADER_BYTES + payload(1).length;
         byte[] copied =

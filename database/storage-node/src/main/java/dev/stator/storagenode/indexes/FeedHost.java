@@ -1,8 +1,8 @@
 package dev.stator.storagenode.indexes;
 
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.format.PartitionState.Records;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.messages.IndexMessage;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StoreRange;
@@ -25,7 +25,7 @@ public interface FeedHost {
     ReplicaDescriptor partition();
 
     /** The table's indexes; empty where this replica does not lead, or does not know them yet. */
-    Optional<TableCatalog> catalog();
+    Optional<TableMetadata> catalog();
 
     /** Up to where the store holds the effects of the log. */
     long appliedLsn();
@@ -59,7 +59,7 @@ public interface FeedHost {
     void repairs(TableId index, boolean repairs);
 
     /** What there is of change records at the last committed entry. */
-    Records records();
+    ChangeRecords records();
 
     /** The feed goes on once the store has what is committed. A hint only. */
     void hastenStore();

@@ -8,11 +8,11 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.messages.IndexMessage;
-import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
-import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
+import dev.stator.protocol.messages.IndexMessage.ChangesApplied;
+import dev.stator.protocol.messages.IndexMessage.ChangesRefused;
 import dev.stator.protocol.messages.IndexMessage.EntriesListed;
 import dev.stator.protocol.messages.IndexMessage.ListEntries;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.partitions.Members;
 import dev.stator.replication.GroupId;
@@ -101,7 +101,7 @@ final class FeedTarget {
             throw new IllegalStateException("nobody knows where the index is");
         }
         // A position that a split has left behind has the range from before it.
-        FeedPosition own = to.withUnswept(to.unswept().flatMap(range::intersect));
+        FeedPosition own = to.withCleanupRange(to.cleanupRange().flatMap(range::intersect));
         Command command = new Command.IndexChanges(host.partition().group(), own, changes);
         begin(from, own, Bytes.wrap(CommandCodec.encode(command)));
     }
@@ -135,7 +135,7 @@ final class FeedTarget {
     private void begin(FeedPosition from, @Nullable FeedPosition to, Bytes command) {
         wanted = to;
         unanswered =
-                new TakeChanges(host.newCallId(), group, host.partition().group(), from, command);
+                new ApplyChanges(host.newCallId(), group, host.partition().group(), from, command);
         transmit(unanswered);
     }
 
@@ -159,7 +159,7 @@ final class FeedTarget {
         wanted = null;
     }
 
-    Answer taken(ChangesTaken answer) {
+    Answer taken(ChangesApplied answer) {
         IndexMessage message = unanswered;
         if (message == null || answer.callId() != message.callId()) {
             return Answer.STRANGE;
@@ -170,7 +170,7 @@ final class FeedTarget {
         return reached ? Answer.REACHED : Answer.ELSEWHERE;
     }
 
-    void notTaken(ChangesNotTaken answer) {
+    void notTaken(ChangesRefused answer) {
         IndexMessage message = unanswered;
         if (message == null || answer.callId() != message.callId()) {
             return;

@@ -10,7 +10,7 @@ import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.messages.IndexMessage;
-import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
+import dev.stator.protocol.messages.IndexMessage.ChangesRefused;
 import dev.stator.protocol.messages.IndexMessage.EntriesListed;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StoreBatch;
@@ -174,7 +174,7 @@ public final class IndexAudit {
 
     void answered(IndexMessage answer) {
         for (FeedTarget target : targets.values()) {
-            if (state == State.ASKING && answer instanceof ChangesNotTaken notTaken) {
+            if (state == State.ASKING && answer instanceof ChangesRefused notTaken) {
                 target.notTaken(notTaken);
             } else if (state == State.ASKING
                     && answer instanceof EntriesListed page

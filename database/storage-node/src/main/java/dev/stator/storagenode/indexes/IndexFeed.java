@@ -12,14 +12,14 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.ChangeRecord;
 import dev.stator.protocol.format.Command.Change;
-import dev.stator.protocol.format.PartitionState.Records;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.messages.IndexMessage;
-import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
-import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
+import dev.stator.protocol.messages.IndexMessage.ChangesApplied;
+import dev.stator.protocol.messages.IndexMessage.ChangesRefused;
 import dev.stator.protocol.messages.IndexMessage.EntriesListed;
-import dev.stator.protocol.messages.IndexMessage.LogTold;
+import dev.stator.protocol.messages.IndexMessage.LogEntries;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.replication.NodeId;
 import dev.stator.storagenode.indexes.Propagator.Lag;
@@ -116,15 +116,15 @@ final class IndexFeed {
         SENDING
     }
 
-    IndexFeed(FeedHost host, TableCatalog catalog, SecondaryIndex.Global index) {
+    IndexFeed(FeedHost host, TableMetadata catalog, SecondaryIndex.Global index) {
         this.host = host;
         this.entries = new IndexEntries(catalog.schema().key(), index);
         this.id = index.placement().id();
         this.tableKey = catalog.schema().key();
         this.finder = new RecordFinder(host, id);
         this.sinceLsn = catalog.since().getOrDefault(id, 0L);
-        this.doneLsn = host.records().trimmedLsn();
-        this.doneBytes = host.records().trimmedBytes();
+        this.doneLsn = host.records().truncatedLsn();
+        this.doneBytes = host.records().truncatedBytes();
         this.itemsLsn = host.appliedLsn();
         for (PartitionDescriptor partition : index.placement().partitions()) {
             targets.add(new FeedTarget(host, partition));
@@ -292,9 +292,9 @@ final class IndexFeed {
     }
 
     private void readNext() {
-        Records records = host.records();
-        if (doneBytes == records.trimmedBytes()) {
-            doneLsn = Math.max(doneLsn, records.trimmedLsn()); // The log may be cut up to there.
+        ChangeRecords records = host.records();
+        if (doneBytes == records.truncatedBytes()) {
+            doneLsn = Math.max(doneLsn, records.truncatedLsn()); // The log may be cut up to there.
         }
         boolean hasRecords = records.recordedBytes() > doneBytes;
         boolean repairs = repairs();
@@ -469,7 +469,7 @@ final class IndexFeed {
                 }
             }
             target.send(
-                    new FeedPosition(position.lsn(), to, !items.full(), position.unswept()),
+                    new FeedPosition(position.lsn(), to, !items.full(), position.cleanupRange()),
                     changes);
         }
     }
@@ -480,7 +480,8 @@ final class IndexFeed {
         for (FeedTarget target : targets) {
             FeedPosition position = Objects.requireNonNull(target.position());
             if (position.isInRepair()) {
-                Optional<KeyRange> unswept = position.unswept().flatMap(target.range()::intersect);
+                Optional<KeyRange> unswept =
+                        position.cleanupRange().flatMap(target.range()::intersect);
                 if (unswept.isPresent()) {
                     target.list(unswept.get(), entries.keyNames());
                 } else {
@@ -496,23 +497,23 @@ final class IndexFeed {
         FeedPosition position = Objects.requireNonNull(target.position());
         Sweep sweep = new Sweep(host, tableKey, entries);
         FeedPosition next =
-                position.withUnswept(sweep.rest(position.unswept().orElseThrow(), page));
+                position.withCleanupRange(sweep.rest(position.cleanupRange().orElseThrow(), page));
         sweep.check(page.keys().iterator(), thenSends(deletes -> target.send(next, deletes)));
     }
 
     // ---- Answers
 
     void answered(NodeId from, IndexMessage answer) {
-        if (answer instanceof LogTold told) {
+        if (answer instanceof LogEntries told) {
             finder.told(from, told);
             return;
         }
         for (FeedTarget target : targets) {
-            if (answer instanceof ChangesNotTaken notTaken) {
+            if (answer instanceof ChangesRefused notTaken) {
                 target.notTaken(notTaken);
             } else if (answer instanceof EntriesListed page && target.listed(page)) {
                 sweep(target, page);
-            } else if (answer instanceof ChangesTaken taken
+            } else if (answer instanceof ChangesApplied taken
                     && target.taken(taken) == FeedTarget.Answer.ELSEWHERE) {
                 targets.forEach(FeedTarget::forget);
                 state = State.IDLE;

@@ -3,8 +3,8 @@ package dev.stator.storagenode.indexes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.format.PartitionState.Records;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.messages.IndexMessage;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
@@ -103,7 +103,7 @@ public final class Propagator {
      * @return whether there is something under way
      */
     public boolean advance() {
-        Optional<TableCatalog> catalog = host.catalog();
+        Optional<TableMetadata> catalog = host.catalog();
         if (catalog.isEmpty()) {
             return false;
         }
@@ -121,7 +121,7 @@ public final class Propagator {
         return busy || host.records().bytes() > 0;
     }
 
-    private void take(TableCatalog catalog) {
+    private void take(TableMetadata catalog) {
         catalogVersion = catalog.version();
         TreeMap<TableId, SecondaryIndex.Global> kept = new TreeMap<>();
         for (SecondaryIndex.Global index : catalog.kept()) {
@@ -167,8 +167,8 @@ public final class Propagator {
         return lags;
     }
 
-    private void trim(TableCatalog catalog) {
-        Records records = host.records();
+    private void trim(TableMetadata catalog) {
+        ChangeRecords records = host.records();
         if (records.bytes() == 0) {
             return;
         }
@@ -183,7 +183,7 @@ public final class Propagator {
                 }
             }
         }
-        long gain = bytes - records.trimmedBytes();
+        long gain = bytes - records.truncatedBytes();
         boolean due = host.nowNanos() - trimmedAtNanos >= TRIM_NANOS;
         if (gain >= TRIM_BYTES || (gain > 0 && due)) {
             for (SecondaryIndex.Global index : catalog.kept()) {

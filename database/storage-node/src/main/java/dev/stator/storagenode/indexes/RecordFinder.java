@@ -3,7 +3,7 @@ package dev.stator.storagenode.indexes;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.messages.IndexMessage.AskLog;
-import dev.stator.protocol.messages.IndexMessage.LogTold;
+import dev.stator.protocol.messages.IndexMessage.LogEntries;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -119,7 +119,7 @@ final class RecordFinder {
         }
     }
 
-    void told(NodeId member, LogTold answer) {
+    void told(NodeId member, LogEntries answer) {
         Search open = search;
         if (open == null || answer.callId() != open.question.callId()) {
             return;

@@ -69,7 +69,7 @@ public final class ChangeReading {
         if (change.isPresent()) {
             changes.add(change.get());
             bytes += entry.payload().length;
-        } else if (StreamEntry.isTold(entry)) {
+        } else if (StreamEntry.isStreamed(entry)) {
             skippedBytes += entry.payload().length;
         }
         readToLsn = entry.lsn();

@@ -132,7 +132,7 @@ public final class CommittedState {
     }
 
     /** Returns which change records the partition keeps, and where. */
-    public PartitionState.Records records() {
+    public PartitionState.ChangeRecords records() {
         return state.records();
     }
 

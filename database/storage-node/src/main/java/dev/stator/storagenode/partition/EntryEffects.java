@@ -9,12 +9,12 @@ import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.EncodedCommand;
 import dev.stator.protocol.format.PartitionState;
-import dev.stator.protocol.format.PartitionState.Records;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
 import dev.stator.protocol.format.SealedRow;
 import dev.stator.protocol.format.SplitHistory;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.format.Tombstone;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.scrub.ScrubState;
@@ -48,7 +48,7 @@ record EntryEffects(
         List<RangeDelete> rangeDeletes,
         long maxPutMicros,
         long maxDeleteMicros,
-        Records records,
+        ChangeRecords records,
         Command.@Nullable TrackedChange tracked,
         @Nullable Command ofState) {
 
@@ -65,7 +65,7 @@ record EntryEffects(
             List<StoreWrite> rows,
             List<RangeDelete> rangeDeletes,
             List<Change> changes,
-            Records records) {
+            ChangeRecords records) {
         this(
                 items,
                 rows,
@@ -81,7 +81,7 @@ record EntryEffects(
      * @throws MalformedEncodingException if this replica does not know the command
      */
     static EntryEffects of(
-            LogEntry entry, ReplicaDescriptor partition, LocalIndexes local, Records before) {
+            LogEntry entry, ReplicaDescriptor partition, LocalIndexes local, ChangeRecords before) {
         if (entry.kind() != LogEntry.Kind.COMMAND) {
             return withoutWrites(before);
         }
@@ -154,7 +154,7 @@ record EntryEffects(
     private record Entry(long lsn, EncodedCommand command) {}
 
     private static EntryEffects of(
-            Entry entry, ReplicaDescriptor partition, LocalIndexes local, Records before) {
+            Entry entry, ReplicaDescriptor partition, LocalIndexes local, ChangeRecords before) {
         GroupId group = partition.group();
         EncodedCommand encoded = entry.command();
         return switch (CommandCodec.decode(encoded)) {
@@ -163,7 +163,7 @@ record EntryEffects(
                 yield new EntryEffects(items, List.of(), List.of(), changes, before);
             }
             case Command.RecordedChanges(List<Change> changes, var _) -> {
-                Records after = before.plus(entry.lsn(), encoded.sizeBytes());
+                ChangeRecords after = before.plus(entry.lsn(), encoded.sizeBytes());
                 List<StoreWrite> row = recordRow(group, entry, after);
                 List<StoreWrite> items = writes(partition, changes);
                 yield new EntryEffects(items, row, List.of(), changes, after);
@@ -197,8 +197,8 @@ record EntryEffects(
             case Command.TombstonePurged purged -> purged(partition, purged, before);
             case Command.ExpiriesChanged changed ->
                     new EntryEffects(List.of(), rows(group, changed), List.of(), List.of(), before);
-            case Command.RecordsTrimmed(long upToLsn, long upToBytes) ->
-                    trimmed(group, before, before.trimmed(upToLsn, upToBytes));
+            case Command.RecordsTruncated(long upToLsn, long upToBytes) ->
+                    trimmed(group, before, before.truncated(upToLsn, upToBytes));
             case Command.RecordsInLog _ -> withoutWrites(before.inLogAbove(entry.lsn()));
             case Command.SplitOff made ->
                     changingState(made, SplitRows.ofParent(made, partition), before);
@@ -214,12 +214,12 @@ record EntryEffects(
         };
     }
 
-    private static EntryEffects withoutWrites(Records after) {
+    private static EntryEffects withoutWrites(ChangeRecords after) {
         return new EntryEffects(List.of(), List.of(), List.of(), List.of(), after);
     }
 
     private static EntryEffects changingState(
-            Command command, List<StoreWrite> rows, Records before) {
+            Command command, List<StoreWrite> rows, ChangeRecords before) {
         return new EntryEffects(List.of(), rows, List.of(), 0, 0, before, null, command);
     }
 
@@ -228,9 +228,9 @@ record EntryEffects(
             Command.CollectionChanges command,
             ReplicaDescriptor partition,
             LocalIndexes local,
-            Records before) {
+            ChangeRecords before) {
         List<Change> changes = command.changes().changes();
-        Records after =
+        ChangeRecords after =
                 command.recorded() ? before.plus(entry.lsn(), entry.command().sizeBytes()) : before;
         List<StoreWrite> items = new ArrayList<>(writes(partition, changes));
         items.addAll(local.sizes(command));
@@ -246,10 +246,10 @@ record EntryEffects(
             ReplicaDescriptor partition,
             Command.TableDefined defined,
             EncodedCommand encoded,
-            Records before) {
+            ChangeRecords before) {
         GroupId group = partition.group();
-        TableCatalog catalog = defined.catalog();
-        StoreWrite row = new StoreWrite.Put(StoreKey.catalog(group), SealedRow.of(encoded));
+        TableMetadata catalog = defined.metadata();
+        StoreWrite row = new StoreWrite.Put(StoreKey.metadata(group), SealedRow.of(encoded));
         TableSettings.TimeToLive timeToLive = catalog.definition().timeToLive();
         boolean expiresNoMore = timeToLive != null && !timeToLive.enabled();
         List<RangeDelete> forgotten = new ArrayList<>();
@@ -276,7 +276,7 @@ record EntryEffects(
     }
 
     private static EntryEffects purged(
-            ReplicaDescriptor partition, Command.TombstonePurged purged, Records before) {
+            ReplicaDescriptor partition, Command.TombstonePurged purged, ChangeRecords before) {
         StoreWrite gone = new StoreWrite.Delete(tombstoneKey(partition, purged.key()));
         return new EntryEffects(
                 List.of(gone), List.of(), List.of(), 0, purged.micros(), before, null, null);
@@ -295,9 +295,9 @@ record EntryEffects(
      * Row by row, also where an entry has none: a store that has many ranges deleted reads slowly
      * after each write.
      */
-    private static EntryEffects trimmed(GroupId group, Records before, Records after) {
-        long first = before.trimmedLsn() + 1;
-        long last = Math.min(after.trimmedLsn(), after.rowsToLsn());
+    private static EntryEffects trimmed(GroupId group, ChangeRecords before, ChangeRecords after) {
+        long first = before.truncatedLsn() + 1;
+        long last = Math.min(after.truncatedLsn(), after.rowsToLsn());
         if (last - first >= ROWS_TRIMMED_MAX) {
             RangeDelete gone = new RangeDelete(StoreKey.changes(group, first - 1, last));
             return new EntryEffects(List.of(), List.of(), List.of(gone), List.of(), after);
@@ -368,7 +368,7 @@ record EntryEffects(
         return new StoreWrite.Put(StoreKey.expiry(group, seconds, key), SealedRow.of(NOTHING_MORE));
     }
 
-    private static List<StoreWrite> recordRow(GroupId group, Entry entry, Records after) {
+    private static List<StoreWrite> recordRow(GroupId group, Entry entry, ChangeRecords after) {
         if (after.areInLog()) {
             return List.of();
         }
@@ -376,7 +376,8 @@ record EntryEffects(
         return List.of(new StoreWrite.Put(StoreKey.change(group, entry.lsn()), row));
     }
 
-    private static EntryEffects ofRow(List<StoreWrite> items, StoreWrite row, Records before) {
+    private static EntryEffects ofRow(
+            List<StoreWrite> items, StoreWrite row, ChangeRecords before) {
         return new EntryEffects(items, List.of(row), List.of(), List.of(), before.withOwnRows());
     }
 

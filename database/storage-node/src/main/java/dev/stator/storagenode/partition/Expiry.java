@@ -9,7 +9,7 @@ import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.SealedRow;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
@@ -148,7 +148,7 @@ final class Expiry {
      *
      * @return for how long nothing is to be done; {@code Long.MAX_VALUE} where items do not expire
      */
-    long advance(Optional<TableCatalog> catalog, long nowNanos) {
+    long advance(Optional<TableMetadata> catalog, long nowNanos) {
         if (catalog.isPresent()) {
             follow(catalog.get().definition().timeToLive(), nowNanos);
         }

@@ -6,7 +6,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.replication.GroupId;
 import java.util.Map;
@@ -72,7 +72,7 @@ final class IndexTarget {
     /**
      * @param answer given where the index is then, or nothing where the piece could not be taken
      */
-    void take(TakeChanges piece, Consumer<Optional<FeedPosition>> answer) {
+    void take(ApplyChanges piece, Consumer<Optional<FeedPosition>> answer) {
         GroupId source = piece.source();
         FeedPosition present = positions.getOrDefault(source, FeedPosition.START);
         if (inFlight.contains(source)) {
@@ -120,7 +120,7 @@ final class IndexTarget {
 
     /** A repair that begins for the range before a split would never reach the child. */
     private boolean isMeantForRange(Command.IndexChanges changes) {
-        return changes.position().unswept().stream().allMatch(range::contains)
+        return changes.position().cleanupRange().stream().allMatch(range::contains)
                 && changes.changes().stream().allMatch(change -> range.contains(change.key()));
     }
 

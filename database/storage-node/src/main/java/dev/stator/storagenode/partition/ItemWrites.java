@@ -3,10 +3,10 @@ package dev.stator.storagenode.partition;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.Command.CollectionEffect;
-import dev.stator.protocol.format.Command.Stamp;
+import dev.stator.protocol.format.Command.VersionStamp;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.format.Dating;
 import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Expire;
 import dev.stator.protocol.items.PartitionRequest.OnItem;
@@ -97,9 +97,9 @@ final class ItemWrites {
     /** Gives an evaluated change its timestamp and proposes it, unless it is too large. */
     void propose(KeyQueue queue, Caller caller, Evaluated.Changed changed, OnItem<?> cause) {
         long timestamp = timestamps.next(queue.timestampBoundMicros());
-        Stamp stamp = versions.stampOf(queue, cause, timestamp, changed.after() == null);
+        VersionStamp stamp = versions.stampOf(queue, cause, timestamp, changed.after() == null);
         StoredItem image = versions.stamped(changed.image(timestamp), stamp);
-        Dating dating = timestamps.datingOfWrite(timestamp);
+        TimeRecord dating = timestamps.datingOfWrite(timestamp);
         boolean isAlone = queue.newest() == null && queue.waitingCount() == 0;
         if (isFlushing && isAlone && rules.isPlain() && !dating.isPresent()) {
             share(
@@ -122,7 +122,7 @@ final class ItemWrites {
         Change change = queue.changeTo(image, timestamp);
         byte[] command =
                 rules.command(change, queue.image(), effects, cause instanceof Expire, stamp);
-        command = CommandCodec.dated(command, dating);
+        command = CommandCodec.withTimeRecord(command, dating);
         if (command.length > Bounds.commandBytesMax(cause.isOfReplication())) {
             queues.answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;

@@ -5,7 +5,7 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.SealedRow;
 import dev.stator.protocol.format.StoreKey;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class LeadershipRows implements PartitionHost.Collector {
     private final Map<GroupId, FeedPosition> positions = new TreeMap<>();
     private final List<Command.Prepared> prepared = new ArrayList<>();
-    private @Nullable TableCatalog catalog;
+    private @Nullable TableMetadata catalog;
     private PageCollector.@Nullable Corrupt corrupt;
 
     @Override
@@ -31,7 +31,7 @@ final class LeadershipRows implements PartitionHost.Collector {
             } else if (StoreKey.isPrepared(key)) {
                 prepared.add(preparedIn(value));
             } else if (CommandCodec.decode(SealedRow.open(value))
-                    instanceof Command.TableDefined(TableCatalog found, var _)) {
+                    instanceof Command.TableDefined(TableMetadata found, var _)) {
                 catalog = found;
             } else {
                 throw new MalformedEncodingException("not a catalog of indexes");
@@ -58,7 +58,7 @@ final class LeadershipRows implements PartitionHost.Collector {
         return positions;
     }
 
-    @Nullable TableCatalog catalog() {
+    @Nullable TableMetadata catalog() {
         return catalog;
     }
 

@@ -3,7 +3,7 @@ package dev.stator.storagenode.partition;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.scrub.ScrubState;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.replication.Invariants;
@@ -62,7 +62,7 @@ public final class MetadataProposer {
         if (!serving.servesAll() || !rules.settled()) {
             return;
         }
-        Optional<TableCatalog> next = rules.withStreamShardEnded(shard, nextLsn);
+        Optional<TableMetadata> next = rules.withStreamShardEnded(shard, nextLsn);
         if (next.isEmpty()) {
             known.run();
         } else if (propose(next.get(), known)) {
@@ -74,7 +74,7 @@ public final class MetadataProposer {
         }
     }
 
-    private boolean propose(TableCatalog next, Runnable known) {
+    private boolean propose(TableMetadata next, Runnable known) {
         boolean taken =
                 ownCommands.propose(
                         CommandCodec.encode(rules.defining(next)),

@@ -1,11 +1,11 @@
 package dev.stator.storagenode.partition;
 
 import dev.stator.model.codec.MalformedEncodingException;
-import dev.stator.protocol.format.Dating;
 import dev.stator.protocol.format.PartitionState;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.items.PartitionRequest;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StoreBatch;
@@ -147,7 +147,7 @@ public final class Partition {
      * @param answer where the index is with the source then; nothing where it cannot be told or
      *     taken here and now
      */
-    public void takeChanges(TakeChanges piece, Consumer<Optional<FeedPosition>> answer) {
+    public void takeChanges(ApplyChanges piece, Consumer<Optional<FeedPosition>> answer) {
         if (!serving.servesAll()) {
             answer.accept(Optional.empty());
         } else {
@@ -165,7 +165,7 @@ public final class Partition {
         return isAlone ? writes.settle(wantedMicros) : OptionalLong.empty();
     }
 
-    public Dating datingOfMark() {
+    public TimeRecord datingOfMark() {
         return writes.timestamps().datingOfMark();
     }
 
@@ -370,7 +370,7 @@ public final class Partition {
     }
 
     /** What is known of the table, where this replica leads and knows it. */
-    public Optional<TableCatalog> tableCatalog() {
+    public Optional<TableMetadata> tableCatalog() {
         return serving.knowsRows() ? rules.catalog() : Optional.empty();
     }
 

@@ -4,7 +4,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.clock.ClockJumps;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
@@ -106,7 +106,7 @@ public interface PartitionHost {
     interface ScanEnd {
         /** Returns the account whose share of the readers the scan takes. */
         default long account() {
-            return Waiter.NONE.account();
+            return Tenant.NONE.account();
         }
 
         void done();
@@ -191,9 +191,9 @@ public interface PartitionHost {
             return false;
         }
 
-        /** See {@link Waiter#account}. */
+        /** See {@link Tenant#account}. */
         default long account() {
-            return Waiter.NONE.account();
+            return Tenant.NONE.account();
         }
     }
 

@@ -6,7 +6,7 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.PartitionResponse.Conflict;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.replication.Invariants;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,18 +37,18 @@ final class PreparedItems {
 
     /** What a transaction has prepared. */
     static final class Held {
-        private final TransactionMark mark;
+        private final TransactionIntent mark;
         private final Optional<Command.Change> change;
         private final long sinceMillis;
         private long finishLsn;
 
-        private Held(TransactionMark mark, Optional<Command.Change> change, long sinceMillis) {
+        private Held(TransactionIntent mark, Optional<Command.Change> change, long sinceMillis) {
             this.mark = mark;
             this.change = change;
             this.sinceMillis = sinceMillis;
         }
 
-        TransactionMark mark() {
+        TransactionIntent mark() {
             return mark;
         }
 
@@ -82,7 +82,8 @@ final class PreparedItems {
     void load(List<Command.Prepared> found, long nowMillis) {
         held.clear();
         found.forEach(prepared ->
-                held.put(prepared.key(), new Held(prepared.mark(), prepared.change(), nowMillis)));
+                held.put(
+                        prepared.key(), new Held(prepared.intent(), prepared.change(), nowMillis)));
     }
 
     /** What is prepared in a range, where nothing is under way. */
@@ -145,12 +146,12 @@ final class PreparedItems {
     }
 
     void proposed(Prepare prepare, Optional<Command.Change> change, long nowMillis) {
-        Held before = held.putLast(prepare.key(), new Held(prepare.mark(), change, nowMillis));
+        Held before = held.putLast(prepare.key(), new Held(prepare.intent(), change, nowMillis));
         Invariants.check(
                 before == null || before.finishing(),
                 "two transactions prepare one item",
                 prepare.key(),
-                prepare.mark());
+                prepare.intent());
     }
 
     void finishProposed(Held finished, long lsn) {

@@ -1,7 +1,7 @@
 package dev.stator.storagenode.partition;
 
 import dev.stator.protocol.format.Command.CollectionEffect;
-import dev.stator.protocol.format.Command.Stamp;
+import dev.stator.protocol.format.Command.VersionStamp;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.items.PartitionResponse.Finished;
 import dev.stator.protocol.items.PartitionResponse.Served;
@@ -110,7 +110,7 @@ final class ProposedWrites {
             @Nullable StoredItem image,
             long timestampMicros,
             Optional<CollectionEffect> effect,
-            @Nullable Stamp stamp) {
+            @Nullable VersionStamp stamp) {
         if (image == null) {
             timestamps.deleted(timestampMicros);
         } else {

@@ -6,7 +6,7 @@ import dev.stator.model.table.IndexStatus;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.SplitHistory;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.messages.SplitMessage;
 import dev.stator.protocol.messages.SplitMessage.SplitDecided;
@@ -226,12 +226,13 @@ public final class SplitProposer {
     private void propose(SplitPartition order, Group group) {
         TableRules rules = parts.rules();
         KeyRange range = new KeyRange(order.key(), committed.descriptor().range().to());
-        Optional<TableCatalog> catalog =
+        Optional<TableMetadata> catalog =
                 rules.openStreamShard()
                         .flatMap(shard -> rules.withStreamShardEnded(shard, group.nextLsn()))
                         .or(rules::catalog);
         List<Member> members = new ArrayList<>(group.members());
-        members.sort(Comparator.comparing(member -> !member.node().equals(order.first())));
+        members.sort(
+                Comparator.comparing(member -> !member.node().equals(order.preferredLeader())));
         byte[] command =
                 CommandCodec.encode(
                         new Command.SplitOff(

@@ -3,7 +3,7 @@ package dev.stator.storagenode.partition;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.PartitionState;
-import dev.stator.protocol.format.PartitionState.Records;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
 import dev.stator.protocol.format.SealedRow;
 import dev.stator.protocol.format.SplitHistory;
 import dev.stator.protocol.format.StoreKey;
@@ -55,7 +55,8 @@ final class SplitRows {
                             StoreKey.prepared(child, prepared.key()),
                             SealedRow.of(CommandCodec.encode(prepared))));
         }
-        Records records = rows.isEmpty() ? Records.NONE : Records.NONE.withOwnRows();
+        ChangeRecords records =
+                rows.isEmpty() ? ChangeRecords.NONE : ChangeRecords.NONE.withOwnRows();
         PartitionState state =
                 new PartitionState(
                         Ballot.NONE,
@@ -71,10 +72,10 @@ final class SplitRows {
 
     private static List<StoreWrite> catalog(Command.SplitOff split, GroupId group) {
         List<StoreWrite> rows = new ArrayList<>();
-        split.catalog()
+        split.metadata()
                 .map(catalog ->
                         SealedRow.of(CommandCodec.encode(new Command.TableDefined(catalog))))
-                .ifPresent(row -> rows.add(new StoreWrite.Put(StoreKey.catalog(group), row)));
+                .ifPresent(row -> rows.add(new StoreWrite.Put(StoreKey.metadata(group), row)));
         return rows;
     }
 }

@@ -17,7 +17,7 @@ import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.Command.CollectionEffect;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.IndexUnits;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.replication.Invariants;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableRules {
     private final LocalIndexes local;
-    private @Nullable TableCatalog catalog;
+    private @Nullable TableMetadata catalog;
 
     /** Whether the catalog is applied. */
     private boolean settled = true;
@@ -76,12 +76,12 @@ final class TableRules {
     }
 
     /** A new leader has read its rows. */
-    void load(@Nullable TableCatalog found) {
+    void load(@Nullable TableMetadata found) {
         use(found);
         applied();
     }
 
-    private void use(@Nullable TableCatalog known) {
+    private void use(@Nullable TableMetadata known) {
         catalog = known;
         keyNames = new LinkedHashSet<>(local.keyNames());
         costs = local.costs();
@@ -94,7 +94,7 @@ final class TableRules {
                                 .toList();
         streamShardLsn =
                 Optional.ofNullable(known)
-                        .flatMap(TableCatalog::stream)
+                        .flatMap(TableMetadata::stream)
                         .map(StreamBounds::sinceLsn)
                         .orElse(0L);
         if (known != null) {
@@ -106,7 +106,7 @@ final class TableRules {
     }
 
     /** The catalog that is in force, where it is applied. */
-    Optional<TableCatalog> catalog() {
+    Optional<TableMetadata> catalog() {
         return settled ? Optional.ofNullable(catalog) : Optional.empty();
     }
 
@@ -123,7 +123,7 @@ final class TableRules {
      *
      * @param evaluatedLsn the last entry of the log that was evaluated knowing the present one
      */
-    TableCatalog next(long version, TableDefinition definition, long evaluatedLsn) {
+    TableMetadata next(long version, TableDefinition definition, long evaluatedLsn) {
         SequencedMap<TableId, Long> since = new LinkedHashMap<>();
         for (SecondaryIndex.Global index : definition.schema().globalIndexes()) {
             TableId id = index.placement().id();
@@ -132,7 +132,7 @@ final class TableRules {
                 since.put(id, before == null ? Long.valueOf(evaluatedLsn) : before);
             }
         }
-        return new TableCatalog(
+        return new TableMetadata(
                 version, definition, since, boundsOf(definition.stream(), evaluatedLsn));
     }
 
@@ -140,7 +140,7 @@ final class TableRules {
             TableSettings.@Nullable Stream stream, long evaluatedLsn) {
         Optional<StreamBounds> known =
                 Optional.ofNullable(catalog)
-                        .flatMap(TableCatalog::stream)
+                        .flatMap(TableMetadata::stream)
                         .filter(bounds -> stream != null && bounds.label().equals(stream.label()));
         if (stream == null) {
             return Optional.empty();
@@ -156,7 +156,7 @@ final class TableRules {
                 : known;
     }
 
-    void proposed(TableCatalog next) {
+    void proposed(TableMetadata next) {
         settled = false;
         use(next);
     }
@@ -174,12 +174,12 @@ final class TableRules {
      *     begins with the next
      * @return empty where that is not the last shard any more, or the stream is disabled
      */
-    Optional<TableCatalog> withStreamShardEnded(StreamBounds shard, long lsn) {
-        TableCatalog known = catalog;
+    Optional<TableMetadata> withStreamShardEnded(StreamBounds shard, long lsn) {
+        TableMetadata known = catalog;
         return known == null || !known.stream().equals(Optional.of(shard))
                 ? Optional.empty()
                 : Optional.of(
-                        new TableCatalog(
+                        new TableMetadata(
                                 known.version(),
                                 known.definition(),
                                 known.since(),
@@ -189,7 +189,7 @@ final class TableRules {
 
     /** The shard of the stream that takes records, if any does. */
     Optional<StreamBounds> openStreamShard() {
-        return catalog().flatMap(TableCatalog::stream).filter(StreamBounds::isOpen);
+        return catalog().flatMap(TableMetadata::stream).filter(StreamBounds::isOpen);
     }
 
     /** Where the last shard of the stream begins, as far as the log is committed. */
@@ -208,7 +208,7 @@ final class TableRules {
     }
 
     /** Returns the command that puts the next catalog in force. */
-    Command defining(TableCatalog next) {
+    Command defining(TableMetadata next) {
         return new Command.TableDefined(
                 next, global() != null && next.definition().global() == null);
     }
@@ -246,7 +246,7 @@ final class TableRules {
             @Nullable StoredItem before,
             IndexEffects effects,
             boolean expired,
-            Command.@Nullable Stamp stamp) {
+            Command.@Nullable VersionStamp stamp) {
         StoredItem after = change instanceof Change.Put put ? put.item() : null;
         byte[] command = command(change, before, effects);
         return tracking.isNeeded()

@@ -4,12 +4,12 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import dev.stator.protocol.clock.ClockJumps;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.format.Dating;
-import dev.stator.protocol.format.Dating.Doubt;
 import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.format.TimeRecord;
+import dev.stator.protocol.format.TimeRecord.UncertainInterval;
 import dev.stator.protocol.items.PartitionResponse.Refused;
 import dev.stator.protocol.items.PartitionResponse.Served;
-import dev.stator.protocol.items.PartitionResponse.Untimely;
+import dev.stator.protocol.items.PartitionResponse.TimestampRejected;
 import dev.stator.replication.GroupId;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +86,7 @@ final class Timestamps {
      * below.
      */
     long archivedMicros(long timestampMicros) {
-        long limitMicros = givenAtMicros + Dating.TOLERANCE_MICROS;
+        long limitMicros = givenAtMicros + TimeRecord.TOLERANCE_MICROS;
         if (timestampMicros <= limitMicros) {
             return timestampMicros;
         }
@@ -97,7 +97,7 @@ final class Timestamps {
     }
 
     /** Dates the write with the last timestamp of {@link #next}. */
-    Dating datingOfWrite(long timestampMicros) {
+    TimeRecord datingOfWrite(long timestampMicros) {
         long micros = archivedMicros(timestampMicros);
         return dating(micros, micros != timestampMicros, givenAtMicros);
     }
@@ -105,30 +105,32 @@ final class Timestamps {
     /** Dates a prepare or a commit. All partitions must keep to the transaction's timestamp. */
     byte[] datedTransaction(byte[] command, long timestampMicros) {
         long nowMicros = nowMicros();
-        long limitMicros = nowMicros + Dating.TOLERANCE_MICROS;
+        long limitMicros = nowMicros + TimeRecord.TOLERANCE_MICROS;
         if (timestampMicros <= limitMicros
                 && (timestampMicros > transactionMicros || transactionMicros > limitMicros)) {
             transactionMicros = timestampMicros;
         }
-        return CommandCodec.dated(command, dating(timestampMicros, false, nowMicros));
+        return CommandCodec.withTimeRecord(command, dating(timestampMicros, false, nowMicros));
     }
 
-    private Dating dating(long micros, boolean differs, long nowMicros) {
+    private TimeRecord dating(long micros, boolean differs, long nowMicros) {
         ClockJumps jumps = host.clockJumps();
         if (jumps == null) {
-            return Dating.NONE;
+            return TimeRecord.NONE;
         }
-        Doubt doubt = jumps.doubtAt(nowMicros);
-        if (micros - nowMicros > Dating.TOLERANCE_MICROS) {
-            doubt = doubt.and(new Doubt(nowMicros, micros, false));
+        UncertainInterval doubt = jumps.uncertaintyAt(nowMicros);
+        if (micros - nowMicros > TimeRecord.TOLERANCE_MICROS) {
+            doubt = doubt.and(new UncertainInterval(nowMicros, micros, false));
         }
-        return differs || !doubt.isEmpty() ? new Dating(micros, doubt) : Dating.NONE;
+        return differs || !doubt.isEmpty() ? new TimeRecord(micros, doubt) : TimeRecord.NONE;
     }
 
-    Dating datingOfMark() {
+    TimeRecord datingOfMark() {
         ClockJumps jumps = host.clockJumps();
         long nowMicros = nowMicros();
-        return jumps == null ? Dating.NONE : new Dating(nowMicros, jumps.doubtAt(nowMicros));
+        return jumps == null
+                ? TimeRecord.NONE
+                : new TimeRecord(nowMicros, jumps.uncertaintyAt(nowMicros));
     }
 
     void beginLeadership() {
@@ -158,12 +160,14 @@ final class Timestamps {
             return ahead(itemMicros - nowMicros);
         }
         if (timestampMicros <= itemMicros) {
-            return new Untimely(itemMicros);
+            return new TimestampRejected(itemMicros);
         }
         if (Math.abs(timestampMicros - nowMicros) > SKEW_MICROS) {
-            return new Untimely(0);
+            return new TimestampRejected(0);
         }
-        return timestampMicros <= settledAt(nowMicros) ? new Untimely(settledMicros) : null;
+        return timestampMicros <= settledAt(nowMicros)
+                ? new TimestampRejected(settledMicros)
+                : null;
     }
 
     /** Gives and accepts no timestamp up to this one from now on. */

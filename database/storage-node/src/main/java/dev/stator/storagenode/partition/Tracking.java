@@ -10,11 +10,11 @@ import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableSettings;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.Command.ExpiryMove;
-import dev.stator.protocol.format.Command.Stamp;
 import dev.stator.protocol.format.Command.StreamRecord;
+import dev.stator.protocol.format.Command.VersionStamp;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.EncodedCommand;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ record Tracking(
         GlobalTable.@Nullable Definition global) {
     static final Tracking NONE = new Tracking(null, null, null, null);
 
-    static Tracking of(@Nullable TableCatalog catalog) {
+    static Tracking of(@Nullable TableMetadata catalog) {
         if (catalog == null) {
             return NONE;
         }
@@ -63,8 +63,8 @@ record Tracking(
             @Nullable Item before,
             @Nullable Item after,
             boolean expired,
-            @Nullable Stamp stamp) {
-        Optional<Stamp> logged =
+            @Nullable VersionStamp stamp) {
+        Optional<VersionStamp> logged =
                 Optional.ofNullable(stamp)
                         .map(this::forPeers)
                         .filter(it -> it.isLocal() || it.version().isDelete());
@@ -86,14 +86,17 @@ record Tracking(
     }
 
     /** Without peers, no write is kept for sending. */
-    private Stamp forPeers(Stamp stamp) {
-        return global != null && global.peerIds().isEmpty()
-                ? new Stamp(stamp.version(), stamp.round(), false)
+    private VersionStamp forPeers(VersionStamp stamp) {
+        return global != null && global.remoteIds().isEmpty()
+                ? new VersionStamp(stamp.version(), stamp.round(), false)
                 : stamp;
     }
 
     private static byte[] encode(
-            byte[] change, Optional<StreamRecord> record, ExpiryMove move, Optional<Stamp> stamp) {
+            byte[] change,
+            Optional<StreamRecord> record,
+            ExpiryMove move,
+            Optional<VersionStamp> stamp) {
         return CommandCodec.encode(
                 new Command.TrackedChange(EncodedCommand.of(change), record, move, stamp));
     }

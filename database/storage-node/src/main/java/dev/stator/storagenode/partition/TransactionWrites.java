@@ -3,7 +3,7 @@ package dev.stator.storagenode.partition;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.Command.CollectionEffect;
-import dev.stator.protocol.format.Command.Stamp;
+import dev.stator.protocol.format.Command.VersionStamp;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.EncodedCommand;
 import dev.stator.protocol.format.StoredItem;
@@ -60,7 +60,7 @@ final class TransactionWrites {
         }
         Served refusal = prepared.conflictOfWrite(prepare.key(), host.wallClockMillis());
         if (refusal == null) {
-            refusal = timestamps.refusal(prepare.mark().timestampMicros(), before);
+            refusal = timestamps.refusal(prepare.intent().timestampMicros(), before);
         }
         if (refusal != null) {
             queues.answerUnchanged(queue, caller, refusal);
@@ -93,7 +93,7 @@ final class TransactionWrites {
         Optional<Change> change = Optional.empty();
         Written told = answer;
         if (changed != null) {
-            StoredItem image = changed.image(prepare.mark().timestampMicros());
+            StoredItem image = changed.image(prepare.intent().timestampMicros());
             Optional<CollectionEffect> effect = collections.effect(queue, image);
             if (effect.isPresent()) {
                 if (collections.isTooLarge(queue, effect.get())) {
@@ -104,15 +104,15 @@ final class TransactionWrites {
                 told = answer.inCollectionOf(effect.get().collectionBytes());
             }
             told = told.withIndexes(rules.indexUnits(queue.image(), image));
-            change = Optional.of(queue.changeTo(image, prepare.mark().timestampMicros()));
+            change = Optional.of(queue.changeTo(image, prepare.intent().timestampMicros()));
         }
         byte[] command =
-                CommandCodec.encode(new Command.Prepared(queue.key(), prepare.mark(), change));
+                CommandCodec.encode(new Command.Prepared(queue.key(), prepare.intent(), change));
         if (command.length > Bounds.PREPARE_BYTES_MAX) {
             queues.answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;
         }
-        command = timestamps.datedTransaction(command, prepare.mark().timestampMicros());
+        command = timestamps.datedTransaction(command, prepare.intent().timestampMicros());
         if (proposed.propose(queue, caller, command, told) != null) {
             prepared.proposed(prepare, change, host.wallClockMillis());
         }
@@ -145,7 +145,7 @@ final class TransactionWrites {
                 "an item changed while a transaction had prepared it",
                 queue.key(),
                 held.mark());
-        Stamp stamp = versions.stampOfCommit(queue, held);
+        VersionStamp stamp = versions.stampOfCommit(queue, held);
         StoredItem image = versions.stamped(held.imageAfter(before), stamp);
         boolean nothingThere = before == null && image == null && stamp == null;
         Optional<CollectionEffect> effect =

@@ -6,7 +6,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.format.Tombstone;
-import dev.stator.protocol.globaltables.PeerCall.ApplyWrites;
+import dev.stator.protocol.globaltables.RemoteCall.ApplyWrites;
 import dev.stator.protocol.items.PartitionResponse.ItemsRead;
 import dev.stator.protocol.items.VersionedItem;
 import java.util.ArrayList;

@@ -6,11 +6,11 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.Command;
-import dev.stator.protocol.format.Command.Stamp;
+import dev.stator.protocol.format.Command.VersionStamp;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.format.Tombstone;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.Expire;
 import dev.stator.protocol.items.PartitionRequest.OnItem;
@@ -55,7 +55,7 @@ record Versions(
     static final ConditionFailed OUTDATED = new ConditionFailed(Optional.empty(), 0);
 
     private static final Refused OUTDATED_ROUND =
-            new Refused(PeerCall.ApplyWrites.OUTDATED_ROUND, 0);
+            new Refused(RemoteCall.ApplyWrites.OUTDATED_ROUND, 0);
 
     /** How far another region's clock may be ahead when it expires an item. */
     static final long EXPIRY_SKEW_MILLIS = TimeUnit.MINUTES.toMillis(5);
@@ -188,7 +188,7 @@ record Versions(
     }
 
     /** Returns the stamp of a change, or null where the table is in one region. */
-    @Nullable Stamp stampOf(
+    @Nullable VersionStamp stampOf(
             KeyQueue queue, OnItem<?> cause, long timestampMicros, boolean isDelete) {
         if (!areKept()) {
             return null;
@@ -198,18 +198,18 @@ record Versions(
             return rising(
                     queue,
                     theirs.isDelete() && !isDelete
-                            ? new Stamp(theirs.kept(), 0, true)
-                            : new Stamp(theirs, change.write().round(), false));
+                            ? new VersionStamp(theirs.kept(), 0, true)
+                            : new VersionStamp(theirs, change.write().round(), false));
         }
         if (cause instanceof Expire) {
             Version item = Objects.requireNonNull(of(queue));
-            return rising(queue, new Stamp(item.expired(), global().round(), true));
+            return rising(queue, new VersionStamp(item.expired(), global().round(), true));
         }
         return local(queue, timestampMicros, isDelete);
     }
 
     /** Returns null also where a transaction has only checked a missing item. */
-    @Nullable Stamp stampOfCommit(KeyQueue queue, PreparedItems.Held held) {
+    @Nullable VersionStamp stampOfCommit(KeyQueue queue, PreparedItems.Held held) {
         if (!areKept()) {
             return null;
         }
@@ -218,22 +218,24 @@ record Versions(
             return local(queue, change.timestampMicros(), change instanceof Command.Change.Delete);
         }
         StoredItem checked = queue.image();
-        return checked == null ? null : new Stamp(checked.version(global().region()), 0, false);
+        return checked == null
+                ? null
+                : new VersionStamp(checked.version(global().region()), 0, false);
     }
 
-    private Stamp local(KeyQueue queue, long timestampMicros, boolean isDelete) {
+    private VersionStamp local(KeyQueue queue, long timestampMicros, boolean isDelete) {
         Version present = of(queue);
         long clockMicros = timestamps.notAhead(timestampMicros);
         long micros = present == null ? clockMicros : Math.max(clockMicros, present.micros() + 1);
         return rising(
                 queue,
-                new Stamp(
+                new VersionStamp(
                         new Version(micros, global().region(), isDelete),
                         isDelete ? global().round() : 0,
                         true));
     }
 
-    private Stamp rising(KeyQueue queue, Stamp next) {
+    private VersionStamp rising(KeyQueue queue, VersionStamp next) {
         Version present = of(queue);
         Invariants.check(
                 present == null || !present.isAbove(next.version()),
@@ -247,7 +249,7 @@ record Versions(
      * Returns the image with the stamp's version. A table in one region may become global, so its
      * items get a version too if their timestamp is far ahead.
      */
-    @Nullable StoredItem stamped(@Nullable StoredItem image, @Nullable Stamp stamp) {
+    @Nullable StoredItem stamped(@Nullable StoredItem image, @Nullable VersionStamp stamp) {
         if (image != null
                 && stamp == null
                 && timestamps.wasGivenAhead(image.timestampMicros())

@@ -65,7 +65,7 @@ public record ReplicaStatus(
         if (lacksRecords) {
             return ReplicaReport.Content.LACKS_RECORDS;
         }
-        return whole ? ReplicaReport.Content.WHOLE : ReplicaReport.Content.INCOMPLETE;
+        return whole ? ReplicaReport.Content.INTACT : ReplicaReport.Content.INCOMPLETE;
     }
 
     /** Returns what the node tells a router that asks for this replica. */

@@ -54,7 +54,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
     private final Backlogs backlogs;
 
     private final SequencedSet<ReplicaStorage> defective = new LinkedHashSet<>();
-    private final Map<HostedReplica, ReplicaRecord.Left> removed = new LinkedHashMap<>();
+    private final Map<HostedReplica, ReplicaRecord.Removal> removed = new LinkedHashMap<>();
     private final List<HostedReplica> unflushed = new ArrayList<>();
 
     ShardParts(ShardContext shard) {
@@ -125,7 +125,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
     }
 
     @Override
-    public void removed(HostedReplica replica, ReplicaRecord.Left left) {
+    public void removed(HostedReplica replica, ReplicaRecord.Removal left) {
         removed.put(replica, left);
     }
 

@@ -5,7 +5,6 @@ import dev.stator.protocol.clock.ClockJumps;
 import dev.stator.protocol.items.PartitionResponse.NotLeader;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
-import dev.stator.protocol.messages.HealingMessage;
 import dev.stator.protocol.messages.IndexMessage;
 import dev.stator.protocol.messages.MembershipMessage;
 import dev.stator.protocol.messages.Message;
@@ -13,6 +12,7 @@ import dev.stator.protocol.messages.Message.PartitionAnswer;
 import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.SnapshotMessage;
 import dev.stator.protocol.messages.SplitMessage;
+import dev.stator.protocol.messages.StreamRepairMessage;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.scrub.ScrubOrder;
@@ -124,16 +124,16 @@ public final class StorageShard {
             case MembershipMessage.ChangeMembers(GroupId group, var members) ->
                     Optional.ofNullable(replicas.find(group))
                             .ifPresent(replica -> replica.changeMembers(members));
-            case MembershipMessage.TellRemoved(GroupId group, NodeId node) ->
+            case MembershipMessage.NotifyRemoved(GroupId group, NodeId node) ->
                     Optional.ofNullable(replicas.find(group))
-                            .ifPresent(replica -> replica.group().tellRemoved(node));
+                            .ifPresent(replica -> replica.group().notifyRemoved(node));
             case SplitMessage.HostChild(var descriptor, long lsn) ->
                     replicas.hostChild(descriptor, lsn);
             case SplitMessage.SplitPartition split ->
                     replicas.member(split.group())
                             .ifPresent(replica -> parts.splitRequests.take(replica, from, split));
             case IndexMessage index -> onIndexMessage(from, index);
-            case HealingMessage healing -> parts.healer.onMessage(from, healing);
+            case StreamRepairMessage healing -> parts.healer.onMessage(from, healing);
             case Message.Scrub(var scrub) ->
                     scrubber().ifPresent(each -> each.onMessage(from, scrub));
             case SnapshotMessage snapshot ->
@@ -168,7 +168,7 @@ public final class StorageShard {
     private void hurry(@Nullable HostedReplica replica) {
         if (replica != null
                 && shard.awake().hasBacklog()
-                && !replica.group().hearsLeader(shard.nowNanos())
+                && !replica.group().reachesLeader(shard.nowNanos())
                 && parts.handOver.mayCampaign()) {
             shard.awake().tickNow(replica, shard.nowNanos());
         }
@@ -182,7 +182,7 @@ public final class StorageShard {
         } else if (!replica.stopped()) {
             shard.wake(replica);
             replica.onMessage(from.node(), message);
-            if (message instanceof GroupMessage.HandedOver handedOver
+            if (message instanceof GroupMessage.LeadershipTransfer handedOver
                     && parts.handOver.succeeds(replica, handedOver)) {
                 shard.awake().tickNow(replica, shard.nowNanos());
             }
@@ -204,13 +204,13 @@ public final class StorageShard {
                         message,
                         shard.nowNanos(),
                         this::sendToNode,
-                        new Leases.GroupNews() {
+                        new Leases.GroupListener() {
                             @Override
-                            public void ceded(NodeMessage.GroupBallot ceded) {
+                            public void steppedDown(NodeMessage.GroupBallot ceded) {
                                 HostedReplica replica = replicas.find(ceded.group());
                                 if (replica != null) {
                                     shard.wake(replica);
-                                    replica.group().onCeded(ceded.ballot(), shard.nowNanos());
+                                    replica.group().onSteppedDown(ceded.ballot(), shard.nowNanos());
                                 }
                             }
 
@@ -308,7 +308,7 @@ public final class StorageShard {
     }
 
     /** Takes the present orders for bases of the shard's groups. */
-    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+    public void orderBases(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
         if (parts.bases != null) {
             parts.bases.obey(orders, listener);
         }
@@ -324,7 +324,7 @@ public final class StorageShard {
         watchPeers();
         ClockJumps jumps = shard.clockJumps();
         if (jumps != null) {
-            jumps.watch();
+            jumps.onTick();
         }
         parts.handOver.onTick();
         hurry(replicas.find(GroupId.SYSTEM));
@@ -451,7 +451,7 @@ public final class StorageShard {
         }
         ReplicationGroup group = replica.group();
         NodeId leader = group.leaderBallot().owner();
-        boolean isLed = group.hearsLeader(now) && (group.leads() || !isSilent.test(leader));
+        boolean isLed = group.reachesLeader(now) && (group.leads() || !isSilent.test(leader));
         boolean isLedUnheard = isRelayed.test(leader) && hearsQuorum(group, isSilent);
         return !isLed && !isLedUnheard && group.lastLsn() > 0;
     }

@@ -10,7 +10,7 @@ import dev.stator.model.table.VectorSchema;
 import dev.stator.model.table.Vectors;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.items.Nearest;
+import dev.stator.protocol.items.NearestNeighbors;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.Page;
@@ -83,7 +83,7 @@ public final class SearchPage implements ChainedReads {
     private final SearchFilter filter;
     private final Queue<VectorBlock> cached;
     private final BlockBuilder builder;
-    private final Nearest<StoreRow> nearest;
+    private final NearestNeighbors<StoreRow> nearest;
     private final Queue<Candidates> candidates =
             new PriorityQueue<>(Comparator.comparingDouble(Candidates::leastDistance));
     private final List<Item> items = new ArrayList<>();
@@ -115,13 +115,13 @@ public final class SearchPage implements ChainedReads {
         this.cached = new ArrayDeque<>(cached);
         search = request.search().orElseThrow();
         VectorSchema index = search.index();
-        searched = new SearchVector(index.distance(), Vectors.unpack(search.vector()));
+        searched = new SearchVector(index.distance(), Vectors.decode(search.vector()));
         filter =
                 request.filter()
                         .map(condition -> SearchFilter.of(condition, index))
                         .orElse(SearchFilter.ALL);
         builder = new BlockBuilder(roomBytes);
-        nearest = new Nearest<>(search.topK(), search.distanceLimit());
+        nearest = new NearestNeighbors<>(search.topK(), search.distanceLimit());
         position = range.from();
     }
 
@@ -238,7 +238,7 @@ public final class SearchPage implements ChainedReads {
         isFinished = true;
         candidates.clear();
         long heldBytes = builder.memoryBytes();
-        for (Nearest.Neighbor<StoreRow> neighbor : nearest.inOrder()) {
+        for (NearestNeighbors.Neighbor<StoreRow> neighbor : nearest.inOrder()) {
             StoreRow row = neighbor.value();
             heldBytes += 2L * row.value().length;
             try {

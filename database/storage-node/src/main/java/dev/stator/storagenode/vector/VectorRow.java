@@ -32,6 +32,6 @@ record VectorRow(byte[] key, float[] vector, @Nullable Object[] filters, int siz
             AttributeValue value = element.isHash() ? null : first.get(element.attribute().name());
             filters[i] = value == null ? null : SearchFilter.valueOf(value);
         }
-        return new VectorRow(key, Vectors.unpack(packed), filters, entry.sizeBytes());
+        return new VectorRow(key, Vectors.decode(packed), filters, entry.sizeBytes());
     }
 }

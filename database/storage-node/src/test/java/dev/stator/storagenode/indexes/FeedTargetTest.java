@@ -9,10 +9,10 @@ import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
-import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
+import dev.stator.protocol.messages.IndexMessage.ChangesApplied;
+import dev.stator.protocol.messages.IndexMessage.ChangesRefused;
 import dev.stator.protocol.messages.IndexMessage.EntriesListed;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.partitions.Members;
 import dev.stator.replication.GroupId;
@@ -45,7 +45,7 @@ class FeedTargetTest {
     }
 
     private void refuse(long callId, Optional<NodeId> leader) {
-        target.notTaken(new ChangesNotTaken(callId, GROUP, table.table.id, leader));
+        target.notTaken(new ChangesRefused(callId, GROUP, table.table.id, leader));
     }
 
     @Test
@@ -116,13 +116,13 @@ class FeedTargetTest {
                         new PartitionDescriptor(1, lower, GROUP.value(), on(NODE_A).members()));
         FeedPosition whole = FeedPosition.ofRepair(5, KeyRange.ALL);
         narrow.ask();
-        narrow.taken(new ChangesTaken(table.lastCall, GROUP, table.table.id, whole));
+        narrow.taken(new ChangesApplied(table.lastCall, GROUP, table.table.id, whole));
 
         narrow.send(whole, List.of());
 
-        var piece = (TakeChanges) table.wire.getLast().message();
+        var piece = (ApplyChanges) table.wire.getLast().message();
         var changes = (Command.IndexChanges) CommandCodec.decode(piece.command().unsafeArray());
         assertThat(piece.from()).isEqualTo(whole);
-        assertThat(changes.position().unswept()).contains(lower);
+        assertThat(changes.position().cleanupRange()).contains(lower);
     }
 }

@@ -28,13 +28,13 @@ import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.protocol.messages.IndexMessage.AskLog;
-import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
-import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
+import dev.stator.protocol.messages.IndexMessage.ChangesApplied;
+import dev.stator.protocol.messages.IndexMessage.ChangesRefused;
 import dev.stator.protocol.messages.IndexMessage.EntriesListed;
 import dev.stator.protocol.messages.IndexMessage.ListEntries;
-import dev.stator.protocol.messages.IndexMessage.LogTold;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.LogEntries;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.tables.SampleTables;
@@ -251,7 +251,7 @@ final class IndexedTable {
 
     /** The group that a piece is for. */
     Group groupOf(Envelope piece) {
-        return group(((TakeChanges) piece.message()).group());
+        return group(((ApplyChanges) piece.message()).group());
     }
 
     private Group group(GroupId id) {
@@ -399,7 +399,7 @@ final class IndexedTable {
     /** Delivers a message that may come once more. */
     void repeat(Envelope envelope) {
         switch (envelope.message()) {
-            case TakeChanges piece -> {
+            case ApplyChanges piece -> {
                 Group group = groups.get(piece.group());
                 if (group != null) {
                     take(group.leader(), piece, envelope.from());
@@ -411,14 +411,14 @@ final class IndexedTable {
                         ask.afterLsn() < othersKeepAfterLsn
                                 ? List.of()
                                 : table.entries(ask.afterLsn(), ask.toLsn());
-                LogTold told = new LogTold(ask.callId(), ask.group(), entries);
+                LogEntries told = new LogEntries(ask.callId(), ask.group(), entries);
                 wire.add(new Envelope(told, envelope.from(), envelope.from()));
             }
-            case ChangesTaken _, LogTold _, EntriesListed _ -> {
+            case ChangesApplied _, LogEntries _, EntriesListed _ -> {
                 asker(envelope).propagator.answered(OTHER_MEMBER, envelope.message());
                 asker(envelope).propagator.advance();
             }
-            case ChangesNotTaken notTaken ->
+            case ChangesRefused notTaken ->
                     asker(envelope).propagator.answered(OTHER_MEMBER, notTaken);
             default -> throw new AssertionError("not expected: " + envelope);
         }
@@ -447,18 +447,18 @@ final class IndexedTable {
         return asker;
     }
 
-    private void take(Replica replica, TakeChanges piece, Replica asker) {
+    private void take(Replica replica, ApplyChanges piece, Replica asker) {
         replica.partition.takeChanges(
                 piece,
                 position -> {
                     IndexMessage answer =
                             position.isPresent()
-                                    ? new ChangesTaken(
+                                    ? new ChangesApplied(
                                             piece.callId(),
                                             piece.group(),
                                             piece.source(),
                                             position.get())
-                                    : new ChangesNotTaken(
+                                    : new ChangesRefused(
                                             piece.callId(),
                                             piece.group(),
                                             piece.source(),
@@ -471,7 +471,7 @@ final class IndexedTable {
     List<Envelope> pieces() {
         return wire.stream()
                 .filter(envelope ->
-                        envelope.message() instanceof TakeChanges piece
+                        envelope.message() instanceof ApplyChanges piece
                                 && piece.command().size() > 0)
                 .toList();
     }
@@ -483,7 +483,7 @@ final class IndexedTable {
                 .leader()
                 .partition
                 .takeChanges(
-                        new TakeChanges(
+                        new ApplyChanges(
                                 ++lastCall,
                                 target(target).id,
                                 table.id,

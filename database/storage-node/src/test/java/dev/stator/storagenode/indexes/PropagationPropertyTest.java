@@ -6,7 +6,7 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
 import dev.stator.model.table.IndexStatus;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.storagenode.indexes.IndexedTable.Envelope;
 import java.util.ArrayList;
 import java.util.List;
@@ -288,7 +288,7 @@ class PropagationPropertyTest {
             }
             Envelope envelope = table.wire.get(random.nextInt(table.wire.size()));
             boolean isRemembered =
-                    envelope.message() instanceof TakeChanges || random.nextInt(4) == 0;
+                    envelope.message() instanceof ApplyChanges || random.nextInt(4) == 0;
             if (isRemembered && memories.size() < MEMORIES_MAX) {
                 memories.add(envelope);
             }

@@ -3,7 +3,7 @@ package dev.stator.storagenode.indexes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.table.IndexStatus;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.storagenode.indexes.IndexedTable.Envelope;
 
 /** An {@link IndexedTable}, and the steps that tests of its feed have in common. */
@@ -53,6 +53,6 @@ abstract class PropagatorFixture {
     }
 
     static boolean isFor(Envelope envelope, IndexedTable.Group group) {
-        return envelope.message() instanceof TakeChanges piece && piece.group().equals(group.id);
+        return envelope.message() instanceof ApplyChanges piece && piece.group().equals(group.id);
     }
 }

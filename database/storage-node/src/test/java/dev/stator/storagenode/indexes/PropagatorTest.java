@@ -6,8 +6,8 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
-import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
+import dev.stator.protocol.messages.IndexMessage.ChangesApplied;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.partitions.Members;
 import dev.stator.protocol.tables.SampleTables;
@@ -29,11 +29,11 @@ class PropagatorTest extends PropagatorFixture {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        TakeChanges low = (TakeChanges) onlyPiece().message();
+        ApplyChanges low = (ApplyChanges) onlyPiece().message();
         table.settle();
         table.put("l", HIGH);
         commitAndRead();
-        assertThat(((TakeChanges) onlyPiece().message()).group()).isNotEqualTo(low.group());
+        assertThat(((ApplyChanges) onlyPiece().message()).group()).isNotEqualTo(low.group());
     }
 
     @Test
@@ -150,7 +150,7 @@ class PropagatorTest extends PropagatorFixture {
         table.deliver(onlyPiece());
         table.groups.values().forEach(IndexedTable.Group::commitAll);
         Envelope answer = table.wire.getFirst();
-        assertThat(answer.message()).isInstanceOf(ChangesTaken.class);
+        assertThat(answer.message()).isInstanceOf(ChangesApplied.class);
         table.settle();
         table.delete("k");
         commitAndRead();
@@ -258,7 +258,7 @@ class PropagatorTest extends PropagatorFixture {
         for (int i = 0; i < 100; i++) {
             table.commit();
             table.wire.removeIf(envelope ->
-                    envelope.message() instanceof TakeChanges piece
+                    envelope.message() instanceof ApplyChanges piece
                             && silent.contains(piece.group().value()));
             List.copyOf(table.wire).forEach(table::deliver);
             table.pass(Propagator.TRIM_NANOS);
@@ -391,7 +391,7 @@ class PropagatorTest extends PropagatorFixture {
 
         while (!table.wire.isEmpty()) {
             assertThat(table.pieces())
-                    .map(piece -> ((TakeChanges) piece.message()).command().size())
+                    .map(piece -> ((ApplyChanges) piece.message()).command().size())
                     .allMatch(bytes -> bytes < 3 * note.length());
             table.deliver(table.wire.getFirst());
             table.commit();
@@ -477,7 +477,7 @@ class PropagatorTest extends PropagatorFixture {
         table.define(IndexStatus.ACTIVE);
 
         assertThat(table.wire)
-                .map(sent -> ((TakeChanges) sent.message()).group().value())
+                .map(sent -> ((ApplyChanges) sent.message()).group().value())
                 .containsExactly(700L, 701L, 702L);
     }
 
@@ -528,18 +528,18 @@ class PropagatorTest extends PropagatorFixture {
         table.define(IndexStatus.ACTIVE);
         Optional<KeyRange> upper = Optional.of(table.target(1).descriptor.range());
         FeedPosition left = new FeedPosition(0, PlacementKey.FIRST, true, upper);
-        TakeChanges asked = (TakeChanges) table.wire.removeFirst().message();
+        ApplyChanges asked = (ApplyChanges) table.wire.removeFirst().message();
         table.table
                 .leader()
                 .propagator
                 .answered(
                         IndexedTable.OTHER_MEMBER,
-                        new ChangesTaken(asked.callId(), asked.group(), asked.source(), left));
+                        new ChangesApplied(asked.callId(), asked.group(), asked.source(), left));
 
         table.deliver(table.wire.getFirst());
         table.deliver(table.wire.getFirst());
 
-        assertThat(((TakeChanges) onlyPiece().message()).from()).isEqualTo(left);
+        assertThat(((ApplyChanges) onlyPiece().message()).from()).isEqualTo(left);
     }
 
     /** A split waits for that. */
@@ -556,7 +556,7 @@ class PropagatorTest extends PropagatorFixture {
         for (int i = 0; i < 10; i++) {
             table.commit();
             table.wire.removeIf(envelope ->
-                    envelope.message() instanceof TakeChanges piece
+                    envelope.message() instanceof ApplyChanges piece
                             && piece.group().value() == second);
             List.copyOf(table.wire).forEach(table::deliver);
         }
@@ -607,7 +607,7 @@ class PropagatorTest extends PropagatorFixture {
             sent.forEach(table::deliver);
             table.groups.values().forEach(IndexedTable.Group::commitAll);
             List.copyOf(table.wire).stream()
-                    .filter(envelope -> envelope.message() instanceof ChangesTaken)
+                    .filter(envelope -> envelope.message() instanceof ChangesApplied)
                     .forEach(table::deliver);
             table.pass(step);
             assertThat(lag().nanos()).isLessThanOrEqualTo(5 * step);

@@ -93,7 +93,7 @@ class RepairTest {
         for (int i = 0; i < 100; i++) {
             List.copyOf(answers).forEach(table::repeat);
             if (!table.wire.isEmpty()
-                    && table.wire.getFirst().message() instanceof IndexMessage.LogTold) {
+                    && table.wire.getFirst().message() instanceof IndexMessage.LogEntries) {
                 answers.add(table.wire.getFirst());
             }
             step();
@@ -217,7 +217,7 @@ class RepairTest {
         stepWithout(message ->
                 message instanceof IndexMessage.AskLog ask
                         && ask.afterLsn() >= recordLsn + (ask.index().equals(second) ? 0 : 10));
-        table.othersKeepAfterLsn = leader().records().trimmedLsn();
+        table.othersKeepAfterLsn = leader().records().truncatedLsn();
 
         assertThat(table.othersKeepAfterLsn).isGreaterThanOrEqualTo(recordLsn);
         assertWhole(0);

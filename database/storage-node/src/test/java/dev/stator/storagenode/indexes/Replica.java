@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.Command;
-import dev.stator.protocol.format.PartitionState.Records;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.IndexMessage;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
@@ -210,7 +210,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public Optional<TableCatalog> catalog() {
+    public Optional<TableMetadata> catalog() {
         return partition.tableCatalog();
     }
 
@@ -273,13 +273,13 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public Records records() {
+    public ChangeRecords records() {
         return partition.committed().records();
     }
 
     @Override
     public void trim(long upToLsn, long upToBytes) {
-        partition.metadata().changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
+        partition.metadata().changeRecords(new Command.RecordsTruncated(upToLsn, upToBytes));
     }
 
     @Override

@@ -20,7 +20,7 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.Got;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.storagenode.partition.ScriptedHost.TestCaller;
 import java.util.Objects;
 import java.util.Optional;
@@ -149,7 +149,7 @@ class BlindWritesTest {
         leader.call(
                 new PartitionRequest.Prepare(
                         key("t"),
-                        new TransactionMark(id, "id", micros),
+                        new TransactionIntent(id, "id", micros),
                         Optional.empty(),
                         Optional.empty(),
                         false,

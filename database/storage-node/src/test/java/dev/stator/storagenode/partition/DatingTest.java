@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.protocol.clock.ClockJumps;
 import dev.stator.protocol.format.CommandCodec;
-import dev.stator.protocol.format.Dating;
-import dev.stator.protocol.format.Dating.Doubt;
+import dev.stator.protocol.format.TimeRecord;
+import dev.stator.protocol.format.TimeRecord.UncertainInterval;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Finish;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,11 +40,11 @@ class DatingTest {
     void setClock() {
         pass(0, 0);
         host.clockJumps = jumps;
-        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
     }
 
-    private Doubt doubtOfMark() {
-        return leader.partition.datingOfMark().doubt();
+    private UncertainInterval doubtOfMark() {
+        return leader.partition.datingOfMark().uncertainty();
     }
 
     private void pass(long micros, long aheadMicros) {
@@ -52,17 +52,17 @@ class DatingTest {
         host.wallClockMillis = (rightMicros + aheadMicros) / 1000;
     }
 
-    private Dating datingOf(PartitionRequest<?> request) {
+    private TimeRecord datingOf(PartitionRequest<?> request) {
         leader.call(request);
         BinaryReader reader = new BinaryReader(leader.log.getLast().payload());
         var _ = CommandCodec.read(reader);
-        return CommandCodec.readDating(reader);
+        return CommandCodec.readTimeRecord(reader);
     }
 
     private static Prepare prepare(long micros) {
         return new Prepare(
                 key("t"),
-                new TransactionMark(ID, "id", micros),
+                new TransactionIntent(ID, "id", micros),
                 Optional.of(new PartitionRequest.Change.Put(item("t", 2))),
                 Optional.empty(),
                 false,
@@ -71,15 +71,18 @@ class DatingTest {
 
     @Test
     void onlyALiftedWriteCarriesTheClockAfterAJump() {
-        assertThat(datingOf(put("a", 1))).isEqualTo(Dating.NONE);
+        assertThat(datingOf(put("a", 1))).isEqualTo(TimeRecord.NONE);
         pass(SECOND, HOUR);
-        assertThat(datingOf(put("a", 2)).doubt())
-                .isEqualTo(new Doubt(rightMicros, rightMicros + HOUR, true));
+        assertThat(datingOf(put("a", 2)).uncertainty())
+                .isEqualTo(new UncertainInterval(rightMicros, rightMicros + HOUR, true));
         pass(SECOND, 0);
         assertThat(datingOf(put("a", 3)))
-                .isEqualTo(new Dating(rightMicros, new Doubt(START + SECOND, rightMicros, true)));
+                .isEqualTo(
+                        new TimeRecord(
+                                rightMicros,
+                                new UncertainInterval(START + SECOND, rightMicros, true)));
         pass(300 * SECOND, 0);
-        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+        assertThat(datingOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
     }
 
     @Test
@@ -96,27 +99,28 @@ class DatingTest {
     @Test
     void aJumpAheadDoubtsTheSkippedTimeForFiveMinutes() {
         pass(SECOND, 5 * SECOND);
-        Doubt skipped = new Doubt(START + SECOND, START + 6 * SECOND, false);
-        assertThat(datingOf(put("a", 1)).doubt()).isEqualTo(skipped);
+        UncertainInterval skipped =
+                new UncertainInterval(START + SECOND, START + 6 * SECOND, false);
+        assertThat(datingOf(put("a", 1)).uncertainty()).isEqualTo(skipped);
         pass(299 * SECOND, 5 * SECOND);
         assertThat(doubtOfMark()).isEqualTo(skipped);
 
         pass(SECOND, 5 * SECOND);
 
-        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+        assertThat(datingOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {-120 * SECOND, 5 * SECOND})
     void aCorrectionWhileNothingIsLedCountsFromWhenItHappened(long aheadMicros) {
         pass(SECOND, aheadMicros);
-        assertThat(doubtOfMark()).isNotEqualTo(Doubt.NONE);
+        assertThat(doubtOfMark()).isNotEqualTo(UncertainInterval.NONE);
         pass(2 * SECOND, 0);
-        jumps.watch();
+        jumps.onTick();
         long endMicros = rightMicros + Math.max(0, aheadMicros);
 
         pass(200 * SECOND, 0);
-        jumps.watch();
+        jumps.onTick();
 
         assertThat(doubtOfMark().toMicros()).isEqualTo(endMicros);
         pass(299 * SECOND, 0);
@@ -127,21 +131,21 @@ class DatingTest {
     @ValueSource(longs = {-HOUR, -3 * SECOND, HOUR})
     void aWrongClockWhileNothingIsLedChangesNoDoubt(long offMicros) {
         pass(SECOND, 5 * SECOND);
-        Doubt before = doubtOfMark();
+        UncertainInterval before = doubtOfMark();
         pass(SECOND, offMicros);
-        jumps.watch();
+        jumps.onTick();
         pass(SECOND, 5 * SECOND);
-        jumps.watch();
-        assertThat(doubtOfMark()).isEqualTo(before).isNotEqualTo(Doubt.NONE);
+        jumps.onTick();
+        assertThat(doubtOfMark()).isEqualTo(before).isNotEqualTo(UncertainInterval.NONE);
     }
 
     @Test
     void aFirstJumpDoubtsTheTimeOfTheEntryThatFindsIt() {
         pass(SECOND, 5 * SECOND);
-        jumps.watch();
+        jumps.onTick();
         pass(100 * SECOND, 5 * SECOND);
-        assertThat(datingOf(put("a", 1)).doubt())
-                .isEqualTo(new Doubt(rightMicros, rightMicros + 5 * SECOND, false));
+        assertThat(datingOf(put("a", 1)).uncertainty())
+                .isEqualTo(new UncertainInterval(rightMicros, rightMicros + 5 * SECOND, false));
     }
 
     @Test
@@ -150,32 +154,38 @@ class DatingTest {
         leader.call(put("a", 1));
         pass(100 * SECOND, 0);
 
-        assertThat(doubtOfMark()).isEqualTo(new Doubt(START + SECOND, START + 106 * SECOND, false));
+        assertThat(doubtOfMark())
+                .isEqualTo(new UncertainInterval(START + SECOND, START + 106 * SECOND, false));
     }
 
     @Test
     void aClockThatIsSetBackInStepsMayHaveBeenAheadForAnHour() {
         pass(10 * SECOND, -3 * SECOND);
         assertThat(doubtOfMark())
-                .isEqualTo(new Doubt(START + 7 * SECOND - HOUR, START + 10 * SECOND, false));
+                .isEqualTo(
+                        new UncertainInterval(
+                                START + 7 * SECOND - HOUR, START + 10 * SECOND, false));
         pass(SECOND, -8 * SECOND);
         assertThat(doubtOfMark())
-                .isEqualTo(new Doubt(START + 3 * SECOND - HOUR, START + 10 * SECOND, false));
+                .isEqualTo(
+                        new UncertainInterval(
+                                START + 3 * SECOND - HOUR, START + 10 * SECOND, false));
     }
 
     @Test
     void aLongJumpBackIsLeftToTheArchiveAndItsEndSkipsNothingThatALogHas() {
         pass(SECOND, -HOUR);
-        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
         pass(SECOND, 0);
-        assertThat(doubtOfMark()).isEqualTo(new Doubt(rightMicros - HOUR, rightMicros, true));
+        assertThat(doubtOfMark())
+                .isEqualTo(new UncertainInterval(rightMicros - HOUR, rightMicros, true));
     }
 
     @Test
     void aCorrectionLongAfterTheLastLeadershipLeavesNoDoubt() {
         pass(HOUR, -3 * SECOND);
 
-        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
     }
 
     @Test
@@ -185,7 +195,7 @@ class DatingTest {
         pass(SECOND, 0);
         leader.lead();
 
-        assertThat(doubtOfMark()).isEqualTo(Doubt.NONE);
+        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
     }
 
     @ParameterizedTest
@@ -193,17 +203,20 @@ class DatingTest {
     void aLeaderDoubtsTheMomentsBetweenItsClockAndThatOfHalfTheNodes(long offMicros) {
         disputedMicros = offMicros;
         pass(SECOND, 0);
-        assertThat(datingOf(put("a", 1)).doubt())
-                .isEqualTo(Doubt.between(rightMicros, rightMicros + offMicros));
+        assertThat(datingOf(put("a", 1)).uncertainty())
+                .isEqualTo(UncertainInterval.between(rightMicros, rightMicros + offMicros));
 
         disputedMicros = 0;
         pass(SECOND, 0);
-        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+        assertThat(datingOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
     }
 
     @Test
     void aTransactionThatIsAheadKeepsItsTimestampAndDoubtsTheMomentsBefore() {
-        Dating dating = new Dating(START + 5 * SECOND, new Doubt(START, START + 5 * SECOND, false));
+        TimeRecord dating =
+                new TimeRecord(
+                        START + 5 * SECOND,
+                        new UncertainInterval(START, START + 5 * SECOND, false));
         assertThat(datingOf(prepare(dating.micros()))).isEqualTo(dating);
         assertThat(datingOf(new Finish(key("t"), ID, true))).isEqualTo(dating);
     }

@@ -8,7 +8,7 @@ import dev.stator.protocol.format.ChangeRecord;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.EncodedCommand;
-import dev.stator.protocol.format.PartitionState.Records;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StreamEntry;
 import dev.stator.protocol.items.TransactionId;
@@ -31,7 +31,7 @@ class EntryEffectsTest {
             new ReplicaDescriptor(GROUP, 1, KeyRange.ALL, List.of());
 
     private static EntryEffects trimTo(long lsn) {
-        byte[] command = CommandCodec.encode(new Command.RecordsTrimmed(lsn, 100));
+        byte[] command = CommandCodec.encode(new Command.RecordsTruncated(lsn, 100));
         return EntryEffects.of(
                 new LogEntry(
                         lsn + 1,
@@ -40,7 +40,7 @@ class EntryEffectsTest {
                         command),
                 PARTITION,
                 new LocalIndexes(PARTITION),
-                new Records(true, 200, 10, 50, Records.ALL_IN_ROWS));
+                new ChangeRecords(true, 200, 10, 50, ChangeRecords.ALL_IN_ROWS));
     }
 
     @Test
@@ -53,7 +53,7 @@ class EntryEffectsTest {
                         new StoreWrite.Delete(StoreKey.change(GROUP, 11)),
                         new StoreWrite.Delete(StoreKey.change(GROUP, 12)));
         assertThat(effects.records())
-                .isEqualTo(new Records(true, 200, 12, 100, Records.ALL_IN_ROWS));
+                .isEqualTo(new ChangeRecords(true, 200, 12, 100, ChangeRecords.ALL_IN_ROWS));
     }
 
     @Test
@@ -68,8 +68,8 @@ class EntryEffectsTest {
     /** Every replica must come to the same, also one of the version before. */
     @Test
     void recordsInRowsMoveNoTrimAndRowsEndOnce() {
-        assertThat(Records.NONE.plus(9, 100).trimmedLsn()).isZero();
-        assertThat(Records.NONE.inLogAbove(5).inLogAbove(9).rowsToLsn()).isEqualTo(5);
+        assertThat(ChangeRecords.NONE.plus(9, 100).truncatedLsn()).isZero();
+        assertThat(ChangeRecords.NONE.inLogAbove(5).inLogAbove(9).rowsToLsn()).isEqualTo(5);
     }
 
     static List<Command> recordsInEveryWrapping() {
@@ -103,12 +103,12 @@ class EntryEffectsTest {
         var entry =
                 new LogEntry(9, Ballot.NONE, LogEntry.Kind.COMMAND, CommandCodec.encode(command));
         EntryEffects effects =
-                EntryEffects.of(entry, PARTITION, new LocalIndexes(PARTITION), Records.NONE);
+                EntryEffects.of(entry, PARTITION, new LocalIndexes(PARTITION), ChangeRecords.NONE);
 
         assertThat(ChangeRecord.in(entry, 0).map(ChangeRecord::recordedBytes))
                 .contains(effects.records().recordedBytes());
         assertThat(StreamEntry.in(entry).isPresent())
-                .isEqualTo(StreamEntry.isTold(entry))
+                .isEqualTo(StreamEntry.isStreamed(entry))
                 .isEqualTo(effects.toBatch(PARTITION, entry, new byte[0]).logged().isPresent());
     }
 }

@@ -68,7 +68,7 @@ final class EntryFollowers {
         BinaryReader reader = new BinaryReader(entry.payload());
         var _ = CommandCodec.read(reader);
         require(
-                CommandCodec.readDating(reader).isPresent(),
+                CommandCodec.readTimeRecord(reader).isPresent(),
                 "a write whose timestamp is ahead tells the archive when it was made",
                 entry);
     }

@@ -173,7 +173,7 @@ class ExpiryPropertyTest {
                         .flatMap(command ->
                                 command instanceof Command.TableDefined defined
                                         ? Stream.ofNullable(
-                                                defined.catalog().definition().timeToLive())
+                                                defined.metadata().definition().timeToLive())
                                         : Stream.empty())
                         .findFirst()
                         .orElseThrow();

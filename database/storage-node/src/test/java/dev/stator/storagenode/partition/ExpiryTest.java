@@ -23,7 +23,7 @@ import dev.stator.protocol.items.PartitionRequest.Finish;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.PartitionResponse.Got;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
@@ -355,7 +355,7 @@ class ExpiryTest {
         leader.call(put("a", nowSeconds() + 2));
         run(1);
         TransactionId id = new TransactionId(1, 1);
-        var mark = new TransactionMark(id, "id/1", host.wallClockMillis * 1_000 + 999);
+        var mark = new TransactionIntent(id, "id/1", host.wallClockMillis * 1_000 + 999);
         leader.call(new Prepare(key("a"), mark, Optional.empty(), Optional.empty(), false, false));
         run(5);
         assertThat(exists("a")).isTrue();

@@ -26,7 +26,7 @@ import dev.stator.protocol.items.PartitionResponse.ChangesRead;
 import dev.stator.protocol.items.PartitionResponse.ItemsRead;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.protocol.streams.StreamBounds;
@@ -115,7 +115,7 @@ final class GlobalPartition {
     /** Prepares a change, or a check, and returns its commit. */
     Finish prepare(String pk, @Nullable Change change) {
         host.wallClockMillis++;
-        var mark = new TransactionMark(new TransactionId(1, ++transactions), "id", nowMicros());
+        var mark = new TransactionIntent(new TransactionId(1, ++transactions), "id", nowMicros());
         assertThat(
                         leader.call(
                                 new Prepare(

@@ -219,7 +219,7 @@ final class HistoryChecker implements ClusterWatch {
                 appendWrites(entry, keysOf(command), host);
                 return;
             } else if (command instanceof Command.TableDefined defined) {
-                table = table.defined(defined.catalog().definition());
+                table = table.defined(defined.metadata().definition());
             } else if (command instanceof Command.SplitOff split) {
                 table = table.within(new KeyRange(table.range().from(), split.range().from()));
                 count(true, "split");

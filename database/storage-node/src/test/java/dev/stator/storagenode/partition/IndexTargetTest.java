@@ -12,7 +12,7 @@ import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ class IndexTargetTest {
 
     private void take(GroupId source, FeedPosition from, Bytes command) {
         leader.partition.takeChanges(
-                new TakeChanges(
+                new ApplyChanges(
                         ++calls,
                         LeaderFixture.descriptor(KeyRange.ALL).group(),
                         source,
@@ -211,11 +211,11 @@ class IndexTargetTest {
                 List.of(
                         command(SOURCE, AT_10, put("a", 1)),
                         command(OTHER_SOURCE, AT_10),
-                        Bytes.wrap(CommandCodec.encode(new Command.RecordsTrimmed(1, 1))),
+                        Bytes.wrap(CommandCodec.encode(new Command.RecordsTruncated(1, 1))),
                         Bytes.wrap(new byte[] {9, 9}),
                         Bytes.wrap(new byte[CommandCodec.COMMAND_BYTES_MAX + 1]))) {
             upper.partition.takeChanges(
-                    new TakeChanges(1, new GroupId(3), SOURCE, FeedPosition.START, wrong),
+                    new ApplyChanges(1, new GroupId(3), SOURCE, FeedPosition.START, wrong),
                     answers::add);
         }
         assertThat(upper.log).hasSize(entries);

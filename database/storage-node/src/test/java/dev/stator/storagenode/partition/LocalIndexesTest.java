@@ -29,7 +29,7 @@ import dev.stator.protocol.items.PartitionResponse.Page;
 import dev.stator.protocol.items.PartitionResponse.Refused;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.store.StoreWrite;
 import dev.stator.storagenode.partition.ScriptedHost.TestCaller;
 import java.util.List;
@@ -271,7 +271,7 @@ class LocalIndexesTest {
 
     /** The same as a part of a transaction. */
     private static PartitionRequest<?> prepared(PartitionRequest.Write write) {
-        var mark = new TransactionMark(new TransactionId(1, 1), "id/1", 1_000_999);
+        var mark = new TransactionIntent(new TransactionId(1, 1), "id/1", 1_000_999);
         return new PartitionRequest.Prepare(
                 write.key(), mark, Optional.of(write.change()), Optional.empty(), false, false);
     }

@@ -12,7 +12,7 @@ import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.Tombstone;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.IndexUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
@@ -23,9 +23,9 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.ConditionFailed;
 import dev.stator.protocol.items.PartitionResponse.Conflict;
 import dev.stator.protocol.items.PartitionResponse.Refused;
-import dev.stator.protocol.items.PartitionResponse.Untimely;
+import dev.stator.protocol.items.PartitionResponse.TimestampRejected;
 import dev.stator.protocol.items.PartitionResponse.Written;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ record PlainTable(
      *
      * @param isCheck whether the item stays as it is
      */
-    record Held(TransactionMark mark, boolean isCheck, @Nullable Item after) {}
+    record Held(TransactionIntent mark, boolean isCheck, @Nullable Item after) {}
 
     /**
      * All that is known of a key.
@@ -282,7 +282,7 @@ record PlainTable(
         if (global == null || !change.fromReplicaId().equals(PEER)) {
             return refused(Refusals.UNKNOWN_REPLICA.error(), null);
         } else if (change.round() + 1 < global.round()) {
-            return refused(PeerCall.ApplyWrites.OUTDATED_ROUND, null);
+            return refused(RemoteCall.ApplyWrites.OUTDATED_ROUND, null);
         }
         Row row = row(key);
         VersionedItem write = change.write();
@@ -349,16 +349,16 @@ record PlainTable(
 
     private Outcome prepare(Prepare prepare, Moment at) {
         Row row = row(prepare.key());
-        long micros = prepare.mark().timestampMicros();
+        long micros = prepare.intent().timestampMicros();
         long itemMicros = row.stamped() == null ? lastDeleteMicros : row.stamped().micros();
         if (itemMicros > at.clockMicros() + SKEW_MICROS) {
             return refused(new ApiError.ServiceUnavailable(""), null);
         } else if (micros <= itemMicros) {
-            return new Outcome(new Untimely(itemMicros));
+            return new Outcome(new TimestampRejected(itemMicros));
         } else if (Math.abs(micros - at.clockMicros()) > SKEW_MICROS) {
-            return new Outcome(new Untimely(0));
+            return new Outcome(new TimestampRejected(0));
         } else if (micros <= at.settledMicros()) {
-            return new Outcome(new Untimely(at.settledMicros()));
+            return new Outcome(new TimestampRejected(at.settledMicros()));
         } else if (prepare.condition().isPresent()
                 && !holds(prepare.condition().get(), row.item())) {
             return failedCondition(row.item(), prepare.itemOnFailure());
@@ -380,7 +380,7 @@ record PlainTable(
         Effect effect = alone.effect();
         Held held =
                 new Held(
-                        prepare.mark(),
+                        prepare.intent(),
                         effect == null,
                         effect == null ? null : effect.after().item());
         return new Outcome(

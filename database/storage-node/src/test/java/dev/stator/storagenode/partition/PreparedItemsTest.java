@@ -20,7 +20,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.PartitionState;
-import dev.stator.protocol.format.PartitionState.Records;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
 import dev.stator.protocol.format.SplitHistory;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.Finish;
@@ -35,10 +35,10 @@ import dev.stator.protocol.items.PartitionResponse.GotVersion;
 import dev.stator.protocol.items.PartitionResponse.Indeterminate;
 import dev.stator.protocol.items.PartitionResponse.Page;
 import dev.stator.protocol.items.PartitionResponse.Refused;
-import dev.stator.protocol.items.PartitionResponse.Untimely;
+import dev.stator.protocol.items.PartitionResponse.TimestampRejected;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.replication.LogEntry;
 import dev.stator.storagenode.partition.ScriptedHost.TestCaller;
 import java.util.List;
@@ -56,8 +56,8 @@ class PreparedItemsTest {
     private final LeaderFixture leader = new LeaderFixture();
     private final ScriptedHost host = leader.host;
 
-    private static TransactionMark mark(TransactionId id, long timestampMicros) {
-        return new TransactionMark(id, "id/" + id, timestampMicros);
+    private static TransactionIntent mark(TransactionId id, long timestampMicros) {
+        return new TransactionIntent(id, "id/" + id, timestampMicros);
     }
 
     private static Prepare prepare(TransactionId id, long micros, String pk, Change change) {
@@ -295,7 +295,7 @@ class PreparedItemsTest {
         leader.call(put("a", 1));
         leader.call(preparePut("a", 2));
         PartitionState before = PartitionState.decode(host.state);
-        Records records = before.records().plus(1, (int) Bounds.RECORD_BYTES_MAX);
+        ChangeRecords records = before.records().plus(1, (int) Bounds.RECORD_BYTES_MAX);
         host.state =
                 new PartitionState(
                                 before.appliedBallot(),
@@ -316,12 +316,13 @@ class PreparedItemsTest {
         leader.call(put("a", 1));
         long ofPut = ((GotVersion) version("a")).versionMicros();
         Change change = new Change.Update(keyItem("a"), add("v", 1));
-        assertThat(leader.call(prepare(ONE, ofPut, "a", change))).isEqualTo(new Untimely(ofPut));
+        assertThat(leader.call(prepare(ONE, ofPut, "a", change)))
+                .isEqualTo(new TimestampRejected(ofPut));
         leader.call(prepare(ONE, ofPut + 1, "a", change));
         leader.call(commit("a"));
         assertThat(leader.call(prepare(ONE, ofPut + 1, "a", change)))
                 .as("a second copy that comes late")
-                .isEqualTo(new Untimely(ofPut + 1));
+                .isEqualTo(new TimestampRejected(ofPut + 1));
         leader.call(put("a", 1));
         assertThat(((GotVersion) version("a")).versionMicros()).isGreaterThan(ofPut + 1);
     }
@@ -332,7 +333,8 @@ class PreparedItemsTest {
         leader.call(check(ONE, MICROS, "a", EXISTS));
         leader.call(commit("a"));
         assertThat(valueOf("a")).contains(1L);
-        assertThat(leader.call(check(OTHER, MICROS, "a", EXISTS))).isEqualTo(new Untimely(MICROS));
+        assertThat(leader.call(check(OTHER, MICROS, "a", EXISTS)))
+                .isEqualTo(new TimestampRejected(MICROS));
     }
 
     @Test
@@ -341,10 +343,10 @@ class PreparedItemsTest {
         leader.call(commit("a"));
         Change change = new Change.Put(item("a", 1));
         assertThat(leader.call(prepare(OTHER, MICROS, "a", change)))
-                .isEqualTo(new Untimely(MICROS));
+                .isEqualTo(new TimestampRejected(MICROS));
         takeOver();
         assertThat(leader.call(prepare(OTHER, MICROS, "a", change)))
-                .isEqualTo(new Untimely(MICROS));
+                .isEqualTo(new TimestampRejected(MICROS));
         leader.call(put("a", 1));
         assertThat(((GotVersion) version("a")).versionMicros()).isGreaterThan(MICROS);
     }
@@ -356,7 +358,7 @@ class PreparedItemsTest {
         leader.call(commit("a"));
         assertThat(valueOf("a")).isEmpty();
         assertThat(leader.call(prepare(OTHER, MICROS, "a", new Change.Put(item("a", 1)))))
-                .isEqualTo(new Untimely(MICROS));
+                .isEqualTo(new TimestampRejected(MICROS));
     }
 
     @Test
@@ -365,7 +367,7 @@ class PreparedItemsTest {
         long skewMicros = Bounds.PREPARE_SKEW_MILLIS * 1_000;
         Change change = new Change.Put(item("a", 1));
         assertThat(leader.call(prepare(ONE, nowMicros + skewMicros + 1, "a", change)))
-                .isEqualTo(new Untimely(0));
+                .isEqualTo(new TimestampRejected(0));
         assertThat(leader.call(prepare(ONE, nowMicros + skewMicros, "a", change)))
                 .isInstanceOf(Written.class);
     }
@@ -402,7 +404,7 @@ class PreparedItemsTest {
         long eldestMicros = (host.wallClockMillis - Bounds.PREPARE_SKEW_MILLIS) * 1_000;
         Change change = new Change.Put(item("a", 1));
         assertThat(leader.call(prepare(ONE, eldestMicros - 1, "a", change)))
-                .isEqualTo(new Untimely(0));
+                .isEqualTo(new TimestampRejected(0));
         assertThat(leader.call(prepare(ONE, eldestMicros, "a", change)))
                 .isInstanceOf(Written.class);
     }

@@ -28,7 +28,7 @@ import dev.stator.protocol.items.PartitionRequest.Range;
 import dev.stator.protocol.items.PartitionRequest.ReadVersion;
 import dev.stator.protocol.items.PartitionRequest.Write;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import java.util.ArrayList;
@@ -206,7 +206,7 @@ final class RandomRequests {
         long micros = clockMicros.getAsLong() + offMillis * 1_000 + 500;
         return new Prepare(
                 LocalIndexTable.key(key),
-                new TransactionMark(new TransactionId(1, ++transactions), "id", micros),
+                new TransactionIntent(new TransactionId(1, ++transactions), "id", micros),
                 oneIn(4) ? Optional.empty() : Optional.of(change(key)),
                 condition(),
                 oneIn(2),

@@ -10,10 +10,10 @@ import dev.stator.protocol.items.PartitionRequest.Finish;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.PartitionRequest.ReadVersion;
 import dev.stator.protocol.items.PartitionResponse.GotVersion;
-import dev.stator.protocol.items.PartitionResponse.Untimely;
+import dev.stator.protocol.items.PartitionResponse.TimestampRejected;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class SettledTimeTest {
     private static Prepare prepare(TransactionId id, long micros) {
         return new Prepare(
                 key("a"),
-                new TransactionMark(id, "id/" + id, micros),
+                new TransactionIntent(id, "id/" + id, micros),
                 Optional.of(new PartitionRequest.Change.Put(item("a", 2))),
                 Optional.empty(),
                 false,
@@ -58,7 +58,8 @@ class SettledTimeTest {
         host.wallClockMillis -= 5_000;
 
         assertThat(timestampOfPut()).isEqualTo(NOW_MICROS + 1);
-        assertThat(leader.call(prepare(ONE, NOW_MICROS))).isEqualTo(new Untimely(NOW_MICROS));
+        assertThat(leader.call(prepare(ONE, NOW_MICROS)))
+                .isEqualTo(new TimestampRejected(NOW_MICROS));
         assertThat(leader.call(prepare(ONE, NOW_MICROS + 1))).isInstanceOf(Written.class);
     }
 
@@ -105,7 +106,7 @@ class SettledTimeTest {
         leader.lead();
 
         assertThat(leader.call(prepare(ONE, NOW_MICROS - 30)))
-                .isEqualTo(new Untimely(NOW_MICROS - 30));
+                .isEqualTo(new TimestampRejected(NOW_MICROS - 30));
     }
 
     @Test

@@ -17,10 +17,10 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StreamEntry;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.messages.SplitMessage;
 import dev.stator.protocol.messages.SplitMessage.SplitDecided;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
@@ -76,7 +76,7 @@ class SplitConditionsTest {
     }
 
     private static StreamBounds shardOf(LeaderFixture leader) {
-        return leader.partition.tableCatalog().flatMap(TableCatalog::stream).orElseThrow();
+        return leader.partition.tableCatalog().flatMap(TableMetadata::stream).orElseThrow();
     }
 
     private StreamBounds beginStream() {
@@ -106,7 +106,7 @@ class SplitConditionsTest {
         assertThat(shardOf(parent)).isEqualTo(next);
         assertThat(shardOf(child)).isEqualTo(next);
         child.call(put("a", 1));
-        assertThat(StreamEntry.isTold(child.log.getLast())).isTrue();
+        assertThat(StreamEntry.isStreamed(child.log.getLast())).isTrue();
 
         parent.partition.stopLeading();
         parent.lead();
@@ -185,7 +185,7 @@ class SplitConditionsTest {
     /** Its next leader would look for the end of a transaction that it cannot finish. */
     @Test
     void theParentKeepsNothingThatWasPreparedOfTheChildsKeys() {
-        var mark = new TransactionMark(new TransactionId(1, 1), "id/1", 1_000_999);
+        var mark = new TransactionIntent(new TransactionId(1, 1), "id/1", 1_000_999);
         parent.call(new Prepare(key, mark, Optional.empty(), Optional.empty(), false, false));
         byte[] row = StoreKey.prepared(parent.partition.descriptor().group(), key);
         assertThat(parent.host.store.get(row)).isNotNull();

@@ -20,11 +20,11 @@ import dev.stator.protocol.items.PartitionRequest.ReadVersion;
 import dev.stator.protocol.items.PartitionResponse.Conflict;
 import dev.stator.protocol.items.PartitionResponse.Got;
 import dev.stator.protocol.items.PartitionResponse.Moved;
-import dev.stator.protocol.items.PartitionResponse.Untimely;
+import dev.stator.protocol.items.PartitionResponse.TimestampRejected;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.items.TransactionIntent;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.protocol.messages.SplitMessage.SplitDecided;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
 import dev.stator.protocol.partitions.FeedPosition;
@@ -89,7 +89,7 @@ class SplitProposerTest {
     private static Prepare preparePut(String pk, long micros) {
         return new Prepare(
                 key(pk),
-                new TransactionMark(TRANSACTION, "id/1", micros),
+                new TransactionIntent(TRANSACTION, "id/1", micros),
                 Optional.of(new PartitionRequest.Change.Put(item(pk, 2))),
                 Optional.empty(),
                 false,
@@ -110,7 +110,7 @@ class SplitProposerTest {
         GroupId group = index.partition.descriptor().group();
         List<Optional<FeedPosition>> answers = new ArrayList<>();
         index.partition.takeChanges(
-                new TakeChanges(1, group, SOURCE, from, Bytes.wrap(CommandCodec.encode(piece))),
+                new ApplyChanges(1, group, SOURCE, from, Bytes.wrap(CommandCodec.encode(piece))),
                 answers::add);
         index.applyAll();
         return answers.getFirst();
@@ -225,7 +225,8 @@ class SplitProposerTest {
         parent.call(put(UPPER, 1));
         parent.call(Requests.delete(UPPER));
 
-        assertThat(split().call(preparePut(UPPER, MICROS - 1_000))).isInstanceOf(Untimely.class);
+        assertThat(split().call(preparePut(UPPER, MICROS - 1_000)))
+                .isInstanceOf(TimestampRejected.class);
     }
 
     @Test

@@ -24,7 +24,7 @@ class SplitRowsTest {
                 new PartitionState(
                         Ballot.NONE,
                         0,
-                        PartitionState.Records.NONE,
+                        PartitionState.ChangeRecords.NONE,
                         Optional.empty(),
                         SplitHistory.NONE,
                         scrub,

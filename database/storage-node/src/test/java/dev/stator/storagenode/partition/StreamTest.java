@@ -27,7 +27,7 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StreamEntry;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.ItemChange;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.Finish;
@@ -38,7 +38,7 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.ChangesRead;
 import dev.stator.protocol.items.PartitionResponse.StreamShardEnded;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -113,7 +113,7 @@ class StreamTest {
     void aTransactionIsToldWhenItTakesPlace() {
         table.stream(StreamViewType.NEW_AND_OLD_IMAGES);
         TransactionId id = new TransactionId(1, 1);
-        TransactionMark mark = new TransactionMark(id, "id/1", 1_000_999);
+        TransactionIntent mark = new TransactionIntent(id, "id/1", 1_000_999);
         leader.call(
                 new Prepare(
                         key("a"),
@@ -154,7 +154,7 @@ class StreamTest {
             leader.send(put(pk, 1));
         }
         table.host.completeReads();
-        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(0, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTruncated(0, 0));
         leader.partition.stopLeading();
         leader.log.subList(1, leader.log.size()).clear();
         leader.lead();
@@ -317,11 +317,11 @@ class StreamTest {
     void recordsAreTrimmedByOneEntryAtATimeAlsoUnderTheNextLeader() {
         table.stream(StreamViewType.NEW_IMAGE);
         int entries = leader.log.size();
-        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(1, 0));
-        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(1, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTruncated(1, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTruncated(1, 0));
         assertThat(leader.log).hasSize(entries + 1);
         leader.applyAll();
-        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(2, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTruncated(2, 0));
         assertThat(leader.log).hasSize(entries + 2);
 
         leader.partition.stopLeading();
@@ -329,7 +329,7 @@ class StreamTest {
         leader.lead();
         leader.host.completeScans();
         entries = leader.log.size();
-        leader.partition.metadata().changeRecords(new Command.RecordsTrimmed(2, 0));
+        leader.partition.metadata().changeRecords(new Command.RecordsTruncated(2, 0));
         assertThat(leader.log).hasSize(entries + 1);
     }
 
@@ -337,7 +337,7 @@ class StreamTest {
     @Test
     void damageOfWhatAPartitionKeepsForItselfIsReported() {
         table.stream(StreamViewType.NEW_IMAGE);
-        byte[] row = StoreKey.catalog(new GroupId(3));
+        byte[] row = StoreKey.metadata(new GroupId(3));
         assertThat(leader.host.store).containsKey(row);
         leader.host.store.put(row, new byte[] {1, 2, 3});
         leader.partition.stopLeading();
@@ -397,7 +397,7 @@ class StreamTest {
         table.endStreamShard(first);
         leader.partition.stopLeading();
 
-        ReadChanges ofNode = readingAfter(first.sinceLsn()).ofNode(StreamBounds.UNTOLD);
+        ReadChanges ofNode = readingAfter(first.sinceLsn()).ofNode(StreamBounds.UNKNOWN_END);
 
         assertThat(table.read(ofNode).changes()).hasSize(1);
     }
@@ -473,7 +473,7 @@ class StreamTest {
     @Test
     void aLateDefinitionDoesNotBringAStreamBack() {
         table.stream(StreamViewType.NEW_IMAGE);
-        TableCatalog early = leader.partition.tableCatalog().orElseThrow();
+        TableMetadata early = leader.partition.tableCatalog().orElseThrow();
         table.define(DISABLED, null);
         int entries = leader.log.size();
 
@@ -487,7 +487,7 @@ class StreamTest {
     void nothingIsToldOfACatalogThatIsOnlyProposed() {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
-        TableCatalog known = leader.partition.tableCatalog().orElseThrow();
+        TableMetadata known = leader.partition.tableCatalog().orElseThrow();
         List<String> told = new ArrayList<>();
 
         leader.partition
@@ -509,7 +509,7 @@ class StreamTest {
         leader.call(put("a", 1));
         table.stream(StreamViewType.NEW_IMAGE);
         TransactionId id = new TransactionId(1, 1);
-        TransactionMark mark = new TransactionMark(id, "id/1", 1_000_999);
+        TransactionIntent mark = new TransactionIntent(id, "id/1", 1_000_999);
         leader.call(new Prepare(key("a"), mark, Optional.empty(), Optional.empty(), false, false));
         leader.call(new Finish(key("a"), id, true));
 
@@ -521,7 +521,7 @@ class StreamTest {
         table.stream(StreamViewType.NEW_IMAGE);
         leader.call(put("a", 1));
         TransactionId id = new TransactionId(1, 1);
-        TransactionMark mark = new TransactionMark(id, "id/1", 1_000_999);
+        TransactionIntent mark = new TransactionIntent(id, "id/1", 1_000_999);
         Optional<Change> delete = Optional.of(new Change.Delete());
         leader.call(new Prepare(key("a"), mark, delete, Optional.empty(), false, false));
         leader.call(new Finish(key("a"), id, true));

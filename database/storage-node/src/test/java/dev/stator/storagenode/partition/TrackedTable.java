@@ -9,7 +9,7 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.items.ItemChange;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionRequest.ReadChanges;
@@ -60,7 +60,7 @@ final class TrackedTable {
 
     /** The last shard of the stream, if there is one. */
     Optional<StreamBounds> shard() {
-        return leader.partition.tableCatalog().flatMap(TableCatalog::stream);
+        return leader.partition.tableCatalog().flatMap(TableMetadata::stream);
     }
 
     /**

@@ -16,7 +16,7 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.Got;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ class UndecodableItemTest {
     private static final Prepare PREPARE =
             new Prepare(
                     key("a"),
-                    new TransactionMark(ID, "id/1", NOW_MILLIS * 1_000),
+                    new TransactionIntent(ID, "id/1", NOW_MILLIS * 1_000),
                     Optional.of(PUT),
                     Optional.empty(),
                     false,

@@ -50,7 +50,7 @@ class VectorSearchTest {
 
     private static Bytes packed(int point) {
         return Objects.requireNonNull(
-                Vectors.pack(List.of(new AttributeValue.N(DecimalNumber.of(point)))));
+                Vectors.encode(List.of(new AttributeValue.N(DecimalNumber.of(point)))));
     }
 
     private static StoredItem entry(int point, int sizeBytes) {

@@ -20,8 +20,8 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StreamEntry;
-import dev.stator.protocol.globaltables.PeerCall;
-import dev.stator.protocol.globaltables.PeerCall.ApplyWrites;
+import dev.stator.protocol.globaltables.RemoteCall;
+import dev.stator.protocol.globaltables.RemoteCall.ApplyWrites;
 import dev.stator.protocol.items.ItemChange;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.Finish;
@@ -139,7 +139,7 @@ class VersionsTest {
         assertThat(
                         LinkCodec.encode(
                                         new ApplyWrites(
-                                                new PeerCall.Target("", "", "", ""),
+                                                new RemoteCall.Target("", "", "", ""),
                                                 0,
                                                 page,
                                                 false))
@@ -206,7 +206,7 @@ class VersionsTest {
         assertThat(here.writes()).containsExactly(here.of("a"), here.of("b"));
         assertThat(leader.log.subList(leader.log.size() - 2, leader.log.size()))
                 .as("the change log keeps them")
-                .allMatch(StreamEntry::isTold);
+                .allMatch(StreamEntry::isStreamed);
         assertThat(((Page) leader.call(Requests.all())).evaluatedCount()).isOne();
     }
 
@@ -433,7 +433,7 @@ class VersionsTest {
         host.wallClockMillis += 6;
         assertThat(here.purge("a", tombstone.version())).isTrue();
         assertThat(here.all()).isEmpty();
-        assertThat(StreamEntry.isTold(leader.log.getLast())).isFalse();
+        assertThat(StreamEntry.isStreamed(leader.log.getLast())).isFalse();
 
         leader.partition.stopLeading();
         leader.lead();

@@ -27,10 +27,10 @@ import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.Finish;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.PartitionRequest.Write;
-import dev.stator.protocol.items.PartitionResponse.Untimely;
+import dev.stator.protocol.items.PartitionResponse.TimestampRejected;
 import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.replication.LogEntry;
@@ -135,7 +135,7 @@ class WriteTimesTest {
     private static Prepare prepare(String pk, long micros, @Nullable Change change) {
         return new Prepare(
                 key(pk),
-                new TransactionMark(ID, "id", micros),
+                new TransactionIntent(ID, "id", micros),
                 Optional.ofNullable(change),
                 Optional.empty(),
                 false,
@@ -459,7 +459,7 @@ class WriteTimesTest {
 
     private void assertFirstAccepted(String pk, long micros, long notAboveMicros) {
         assertThat(leader.call(prepare(pk, micros - 1, null)))
-                .isEqualTo(new Untimely(notAboveMicros));
+                .isEqualTo(new TimestampRejected(notAboveMicros));
         assertThat(leader.call(prepare(pk, micros, null))).isInstanceOf(Written.class);
     }
 
@@ -486,7 +486,8 @@ class WriteTimesTest {
 
     @Test
     void aTransactionIsAtMostTenSecondsAboveTheClock() {
-        assertThat(leader.call(prepare("a", 110_000_001, null))).isEqualTo(new Untimely(0));
+        assertThat(leader.call(prepare("a", 110_000_001, null)))
+                .isEqualTo(new TimestampRejected(0));
         assertThat(leader.call(prepare("a", 110_000_000, null))).isInstanceOf(Written.class);
     }
 
@@ -503,7 +504,7 @@ class WriteTimesTest {
         evaluate();
         BinaryReader reader = new BinaryReader(leader.log.getLast().payload());
         var _ = CommandCodec.read(reader);
-        return CommandCodec.readDating(reader).micros();
+        return CommandCodec.readTimeRecord(reader).micros();
     }
 
     @ParameterizedTest

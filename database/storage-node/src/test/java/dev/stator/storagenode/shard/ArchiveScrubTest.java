@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.stator.model.Bytes;
 import dev.stator.protocol.scrub.ScrubFinding;
 import dev.stator.protocol.scrub.ScrubFinding.Kind;
-import dev.stator.protocol.scrub.ScrubPass.Archive;
+import dev.stator.protocol.scrub.ScrubPass.ArchiveCoverage;
 import dev.stator.protocol.scrub.ScrubState;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.protocol.store.StoreWrite;
@@ -29,7 +29,7 @@ class ArchiveScrubTest extends ScrubFixture {
         group.archive = archive;
     }
 
-    private static Archive archiveIn(ScrubState state) {
+    private static ArchiveCoverage archiveIn(ScrubState state) {
         return state.ended().orElseThrow().coverage().archive();
     }
 
@@ -48,7 +48,7 @@ class ArchiveScrubTest extends ScrubFixture {
         group.heal();
         ScrubState state = afterNextPass();
         assertThat(group.findings).isEmpty();
-        assertThat(archiveIn(state)).isEqualTo(Archive.COMPARED);
+        assertThat(archiveIn(state)).isEqualTo(ArchiveCoverage.COMPARED);
         assertThat(state.verifiedMillis()).isPositive();
         assertThat(archive.urgentUploads).isZero();
     }
@@ -58,7 +58,7 @@ class ArchiveScrubTest extends ScrubFixture {
         scrub(20_000, 1 << 30);
         group.runFor(3_500);
         archive.uploads = false;
-        assertThat(archiveIn(afterNextPass())).isEqualTo(Archive.COMPARED);
+        assertThat(archiveIn(afterNextPass())).isEqualTo(ArchiveCoverage.COMPARED);
     }
 
     @Test
@@ -98,7 +98,7 @@ class ArchiveScrubTest extends ScrubFixture {
     @ParameterizedTest
     @CsvSource({"GAP, GAP", "DAMAGED, DAMAGED"})
     void anArchiveThatFailsOnlyWhenAskedForEachRowLeavesThePassIncomplete(
-            Outcome failure, Archive coverage) {
+            Outcome failure, ArchiveCoverage coverage) {
         scrub(20_000, 1 << 30);
         spoil(followers().getFirst(), new StoreWrite.Delete(key(1)));
         archive.failures.add(failure);
@@ -140,7 +140,7 @@ class ArchiveScrubTest extends ScrubFixture {
         spoil(wrong, new StoreWrite.Delete(key(3)), new StoreWrite.Delete(key(300)));
         archive.failure = Outcome.AWAY;
         ScrubState state = afterNextPass();
-        assertThat(archiveIn(state)).isEqualTo(Archive.AWAY);
+        assertThat(archiveIn(state)).isEqualTo(ArchiveCoverage.AWAY);
         assertThat(state.findings())
                 .extracting(ScrubFinding::kind, ScrubFinding::rows)
                 .containsExactly(tuple(Kind.UNCONFIRMED, 2L));
@@ -148,7 +148,7 @@ class ArchiveScrubTest extends ScrubFixture {
 
         archive.failure = Outcome.GAP;
         state = afterNextPass();
-        assertThat(archiveIn(state)).isEqualTo(Archive.GAP);
+        assertThat(archiveIn(state)).isEqualTo(ArchiveCoverage.GAP);
         assertThat(state.verifiedMillis()).isZero();
         group.check(wrong);
     }
@@ -158,12 +158,12 @@ class ArchiveScrubTest extends ScrubFixture {
         scrub(2_000, 1 << 30);
         archive.failure = Outcome.DAMAGED;
         ScrubState state = afterNextPass();
-        assertThat(archiveIn(state)).isEqualTo(Archive.DAMAGED);
+        assertThat(archiveIn(state)).isEqualTo(ArchiveCoverage.DAMAGED);
         assertThat(state.verifiedMillis()).isZero();
 
         archive.failure = Outcome.NOT_ARCHIVED;
         state = afterNextPass();
-        assertThat(archiveIn(state)).isEqualTo(Archive.NONE);
+        assertThat(archiveIn(state)).isEqualTo(ArchiveCoverage.NONE);
         assertThat(state.verifiedMillis()).isPositive();
     }
 
@@ -194,7 +194,7 @@ class ArchiveScrubTest extends ScrubFixture {
         leaveClaimsUnchecked();
         archive.takeBase();
         group.await("the end", () -> leader().scrubState().ended().isPresent());
-        assertThat(archiveIn(leader().scrubState())).isEqualTo(Archive.COMPARED);
+        assertThat(archiveIn(leader().scrubState())).isEqualTo(ArchiveCoverage.COMPARED);
         assertThat(group.findings).isEmpty();
     }
 
@@ -211,13 +211,13 @@ class ArchiveScrubTest extends ScrubFixture {
                     return leader().scrubState().ended().isPresent();
                 });
         assertThat(logged).hasSizeGreaterThan(3);
-        assertThat(archiveIn(leader().scrubState())).isEqualTo(Archive.COMPARED);
+        assertThat(archiveIn(leader().scrubState())).isEqualTo(ArchiveCoverage.COMPARED);
     }
 
     @Test
     void aPassEndsWithoutAnArchiveThatStaysBehind() {
         leaveClaimsUnchecked();
         group.runFor(300_000);
-        assertThat(archiveIn(leader().scrubState())).isEqualTo(Archive.AWAY);
+        assertThat(archiveIn(leader().scrubState())).isEqualTo(ArchiveCoverage.AWAY);
     }
 }

@@ -25,7 +25,7 @@ class ChangeLogEndTest extends ShardFixture {
     /** The replica's checkpoint says that the change log reaches LSN 9. */
     private void startWithChangeLogEndingAt(long keptLsn) {
         var cut = new GroupRecord.Checkpoint(LED_BY_B, 12, LED_BY_B, List.of());
-        var records = PartitionState.Records.NONE.withOwnRows();
+        var records = PartitionState.ChangeRecords.NONE.withOwnRows();
         var state = new PartitionState(LED_BY_B, 0, records, Optional.empty(), SplitHistory.NONE);
         Map<Long, StorePosition> positions =
                 Map.of(GROUP.value(), new StorePosition(12, state.encode()));
@@ -52,7 +52,7 @@ class ChangeLogEndTest extends ShardFixture {
     void theGapOfASnapshotIsDurableBeforeTheStoreGetsItsEnd() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
-        PartitionState.Records records = PartitionState.Records.NONE.withOwnRows();
+        PartitionState.ChangeRecords records = PartitionState.ChangeRecords.NONE.withOwnRows();
         byte[] state =
                 new PartitionState(LED_BY_B, 0, records, Optional.empty(), SplitHistory.NONE)
                         .encode();

@@ -141,7 +141,7 @@ class LastCopyTest {
         node.isBeingSalvaged = true;
         assertThat(node.status().orElseThrow().content()).isEqualTo(ReplicaReport.Content.DAMAGED);
         node.isBeingSalvaged = false;
-        assertThat(node.status().orElseThrow().content()).isEqualTo(ReplicaReport.Content.WHOLE);
+        assertThat(node.status().orElseThrow().content()).isEqualTo(ReplicaReport.Content.INTACT);
     }
 
     @Test

@@ -55,7 +55,7 @@ class LogReplicaStartTest extends ShardFixture {
         for (ReplicaRecord record : effects.logged) {
             next.logged().recover(GROUP, ReplicaRecordCodec.encode(record));
         }
-        next.start(Map.of(GROUP.value(), StorePosition.VOID), 0);
+        next.start(Map.of(GROUP.value(), StorePosition.NO_STORE), 0);
         ReplicaStatus status = next.status(0).getFirst();
         assertThat(status.configuration().members()).isEqualTo(MEMBERS);
         assertThat(status.committedLsn()).isEqualTo(20);
@@ -65,7 +65,7 @@ class LogReplicaStartTest extends ShardFixture {
     void itsStoreIsVoid() {
         startLog();
         assertThat(effects.batches.getLast().appliedLsn()).isZero();
-        assertThat(effects.batches.getLast().state()).isEqualTo(StorePosition.VOID.state());
+        assertThat(effects.batches.getLast().state()).isEqualTo(StorePosition.NO_STORE.state());
         assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
     }
 }

@@ -82,7 +82,7 @@ final class ModelNode implements PlainShardPort {
         StorageShard started = new StorageShard(setup, this, group.nowNanos);
         shard = started;
         records = 0;
-        isVoid = store.present.position.isVoid();
+        isVoid = store.present.position.isNoStore();
         log.forEach(record -> started.logged().recover(ModelGroup.ID, record));
         started.start(Map.of(ModelGroup.ID.value(), store.present.position), group.nowNanos);
         started.host(ModelGroup.REPLICA);

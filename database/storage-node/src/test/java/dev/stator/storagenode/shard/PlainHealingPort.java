@@ -1,6 +1,6 @@
 package dev.stator.storagenode.shard;
 
-import dev.stator.protocol.messages.HealingMessage.DatedEntry;
+import dev.stator.protocol.messages.StreamRepairMessage.TimedEntry;
 import dev.stator.replication.GroupId;
 import dev.stator.storagenode.shard.port.HealingPort;
 import java.util.List;
@@ -41,7 +41,7 @@ public enum PlainHealingPort implements HealingPort {
     }
 
     @Override
-    public void fill(GroupId group, long afterLsn, List<DatedEntry> entries, long nowMillis) {
+    public void fill(GroupId group, long afterLsn, List<TimedEntry> entries, long nowMillis) {
         throw new AssertionError("there is no gap to fill");
     }
 }

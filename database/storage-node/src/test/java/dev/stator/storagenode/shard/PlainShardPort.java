@@ -2,7 +2,7 @@ package dev.stator.storagenode.shard;
 
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.Throttling;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreRanges;
@@ -119,7 +119,7 @@ public interface PlainShardPort extends ShardPort {
 
     @Override
     default void readStore(
-            ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
+            ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
         throw new IllegalStateException("no vector index");
     }
 

@@ -20,7 +20,7 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.protocol.items.TransactionMark;
+import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.messages.MembershipMessage;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.SnapshotMessage;
@@ -102,7 +102,7 @@ class ReplicaLossTest extends ShardFixture {
     }
 
     private static StorePosition applied(long lsn) {
-        PartitionState.Records records = PartitionState.Records.NONE.withOwnRows();
+        PartitionState.ChangeRecords records = PartitionState.ChangeRecords.NONE.withOwnRows();
         return new StorePosition(
                 lsn,
                 new PartitionState(LED, 0, records, Optional.empty(), SplitHistory.NONE).encode());
@@ -210,7 +210,7 @@ class ReplicaLossTest extends ShardFixture {
         GroupRecord entries = new GroupRecord.Appended(accept(0, 3, 0).entries());
         shard.logged()
                 .recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
-        shard.start(Map.of(GROUP.value(), lost ? StorePosition.VOID : applied(1)), 0);
+        shard.start(Map.of(GROUP.value(), lost ? StorePosition.NO_STORE : applied(1)), 0);
         ReplicaStatus status = shard.status(0).getFirst();
         assertThat(status.whole()).isEqualTo(!lost);
         assertThat(status.committedLsn()).isEqualTo(lost ? 0 : 1);
@@ -305,9 +305,9 @@ class ReplicaLossTest extends ShardFixture {
     void everySnapshotHasItsOwnNumber() {
         SnapshotMessage.SnapshotChunk first = nextChunk(sendSnapshot());
         Ballot led = shard.status(0).getFirst().leaderBallot();
-        deliver(C, new SnapshotMessage.SnapshotTaken(GROUP, first.snapshotId(), first.index()));
+        deliver(C, new SnapshotMessage.ChunkAcknowledged(GROUP, first.snapshotId(), first.index()));
         deliver(C, said(new GroupMessage.Accepted(led, 1, 1, 1, 0)));
-        deliver(C, said(new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
+        deliver(C, said(new GroupMessage.Behind(led, GroupMessage.Behind.NO_LOG, 0)));
         acceptOffers();
         assertThat(nextChunk(effects.views.getLast()).snapshotId())
                 .isNotEqualTo(first.snapshotId());
@@ -341,7 +341,7 @@ class ReplicaLossTest extends ShardFixture {
                 CommandCodec.encode(
                         new Command.Prepared(
                                 KEY,
-                                new TransactionMark(new TransactionId(1, 1), "id/1", 1),
+                                new TransactionIntent(new TransactionId(1, 1), "id/1", 1),
                                 Optional.empty()));
         List<LogEntry> entries = List.of(new LogEntry(1, LED, LogEntry.Kind.COMMAND, ownRow));
         deliver(B, said(new GroupMessage.Accept(LED, 0, Ballot.NONE, entries, 1, 0, 1)));

@@ -7,7 +7,7 @@ import dev.stator.protocol.format.PartitionState;
 import dev.stator.protocol.scrub.ScrubFinding;
 import dev.stator.protocol.scrub.ScrubFinding.Kind;
 import dev.stator.protocol.scrub.ScrubPass;
-import dev.stator.protocol.scrub.ScrubPass.Archive;
+import dev.stator.protocol.scrub.ScrubPass.ArchiveCoverage;
 import dev.stator.protocol.scrub.ScrubState;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreWrite;
@@ -79,7 +79,7 @@ final class ScrubChecker {
 
     /** Leaves out the replicas that are receiving a snapshot. */
     private Stream<ModelNode> whole() {
-        return group.nodes.stream().filter(node -> !node.store.present.position.isVoid());
+        return group.nodes.stream().filter(node -> !node.store.present.position.isNoStore());
     }
 
     private long wrongCopies(byte[] key) {
@@ -140,7 +140,7 @@ final class ScrubChecker {
 
     private boolean hasComparedAll(ScrubPass pass) {
         return pass.coverage().copies().containsAll(ModelGroup.NODES)
-                && (group.archive == null || pass.coverage().archive() == Archive.COMPARED);
+                && (group.archive == null || pass.coverage().archive() == ArchiveCoverage.COMPARED);
     }
 
     private void checkNothingIsCleared(ScrubState before) {
@@ -195,7 +195,7 @@ final class ScrubChecker {
     }
 
     private void checkArchive(ScrubPass pass) {
-        if (pass.coverage().archive() == Archive.COMPARED) {
+        if (pass.coverage().archive() == ArchiveCoverage.COMPARED) {
             assertThat(
                             findingsOf(pass)
                                     .filter(finding -> finding.kind() == Kind.ARCHIVE)

@@ -45,7 +45,7 @@ class ScrubHistoryTest {
             List.of(
                     Message.Scrub.class::isInstance,
                     message -> message instanceof Message.Scrub(ScrubMessage.DigestFound _),
-                    message -> message instanceof Message.Scrub(ScrubMessage.HealWanted _),
+                    message -> message instanceof Message.Scrub(ScrubMessage.RepairWanted _),
                     SnapshotMessage.RowsFound.class::isInstance);
 
     static LongStream seeds() {
@@ -253,7 +253,9 @@ class ScrubHistoryTest {
         }
 
         private void order(long after) {
-            var order = new ScrubOrder(List.of(new ScrubOrder.Pass(ModelGroup.ID, after)), false);
+            var order =
+                    new ScrubOrder(
+                            List.of(new ScrubOrder.PassRequest(ModelGroup.ID, after)), false);
             for (ModelNode node : group.nodes) {
                 node.after(0, shard -> shard.scrubs(List.of(), order, group.nowNanos));
             }

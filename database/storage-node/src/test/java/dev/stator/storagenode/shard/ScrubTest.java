@@ -186,7 +186,7 @@ class ScrubTest extends ScrubFixture {
                     boolean isHeld =
                             hasBegun
                                     ? message instanceof SnapshotMessage.RowsFound
-                                    : message instanceof Message.Scrub(ScrubMessage.HealWanted _);
+                                    : message instanceof Message.Scrub(ScrubMessage.RepairWanted _);
                     group.count(isHeld ? "held" : "sent");
                     return isHeld;
                 };

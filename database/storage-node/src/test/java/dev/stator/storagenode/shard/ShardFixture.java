@@ -109,7 +109,7 @@ public abstract class ShardFixture {
 
     /** The same where the replica is there already. */
     ShardEffects.ScriptedView leadAndSendSnapshot() {
-        var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NOWHERE, 0);
+        var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NO_LOG, 0);
         deliver(C, new Message.Replication(GROUP, behind));
         acceptOffers();
         return effects.views.getFirst();
@@ -136,8 +136,8 @@ public abstract class ShardFixture {
             now += Timing.DEFAULT.staggerNanos();
             shard.onTick(now);
             for (GroupMessage message : takeSentTo(B)) {
-                if (message instanceof GroupMessage.Inquiry) {
-                    answer(new GroupMessage.InquiryAnswer(Ballot.NONE, false), now);
+                if (message instanceof GroupMessage.PreVote) {
+                    answer(new GroupMessage.PreVoteAnswer(Ballot.NONE, false), now);
                 } else if (message instanceof GroupMessage.Prepare prepare) {
                     answer(new GroupMessage.Promise(prepare.ballot(), 0, Ballot.NONE, 0), now);
                 }

@@ -6,10 +6,10 @@ import dev.stator.model.Bytes;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.format.ArchiveRecord.BaseEnd;
-import dev.stator.protocol.format.ArchiveRecord.BasePage;
-import dev.stator.protocol.format.ArchiveRecord.Mark;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyEnd;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyPage;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
+import dev.stator.protocol.format.ArchiveRecord.Watermark;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.StoreBatch;
@@ -121,7 +121,7 @@ class SpoolHistoryTest {
                 case 0, 1, 2, 3, 4 -> group.call(group.put(random.nextInt(ModelGroup.ITEMS / 2)));
                 case 5, 6, 7, 8 -> delete();
                 case 9, 10, 11 -> {
-                    var order = new ArchiveOrders.Base(ModelGroup.ID, ++orders);
+                    var order = new ArchiveOrders.FullCopyOrder(ModelGroup.ID, ++orders);
                     node.after(0, shard -> shard.orderBases(List.of(order), (_, _) -> {}));
                 }
                 case 12 -> spool.hasRoom = random.nextInt(4) != 0;
@@ -162,15 +162,15 @@ class SpoolHistoryTest {
         }
 
         int checkBases(ModelSpool spool) {
-            List<BaseEnd> ends = spool.all(BaseEnd.class);
-            for (BaseEnd end : ends) {
-                List<BasePage> pages =
-                        spool.all(BasePage.class).stream()
-                                .filter(page -> page.baseId() == end.baseId())
+            List<FullCopyEnd> ends = spool.all(FullCopyEnd.class);
+            for (FullCopyEnd end : ends) {
+                List<FullCopyPage> pages =
+                        spool.all(FullCopyPage.class).stream()
+                                .filter(page -> page.copyId() == end.copyId())
                                 .toList();
                 // The end follows the last page at once, and its count shows a loss of that page.
                 assertThat(pages.size()).isBetween(end.pages() - 1, end.pages());
-                assertThat(pages.stream().map(BasePage::page).toList())
+                assertThat(pages.stream().map(FullCopyPage::page).toList())
                         .as("the pages of %s", end)
                         .isEqualTo(IntStream.range(0, pages.size()).boxed().toList());
                 if (pages.size() == end.pages()) {
@@ -187,7 +187,7 @@ class SpoolHistoryTest {
             return ends.size();
         }
 
-        private void checkItems(BaseEnd end, List<Version> versions) {
+        private void checkItems(FullCopyEnd end, List<ItemVersion> versions) {
             List<Map.Entry<PlacementKey, Bytes>> expected =
                     group.modelAt(end.lsn()).rows.entrySet().stream()
                             .map(row ->
@@ -201,15 +201,15 @@ class SpoolHistoryTest {
         }
 
         int checkMarks(ModelSpool spool) {
-            List<Mark> marks = spool.all(Mark.class);
-            for (Mark mark : marks) {
+            List<Watermark> marks = spool.all(Watermark.class);
+            for (Watermark mark : marks) {
                 assertThat(
                                 changes.tailMap(mark.lsn(), false).values().stream()
                                         .mapToLong(Change::latestMicros)
                                         .min()
                                         .orElse(Long.MAX_VALUE))
                         .as("the earliest change after %s", mark)
-                        .isGreaterThan(mark.settledMicros());
+                        .isGreaterThan(mark.closedMicros());
             }
             return marks.size();
         }

@@ -8,9 +8,9 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.format.ArchiveRecord.BaseEnd;
-import dev.stator.protocol.format.ArchiveRecord.BasePage;
-import dev.stator.protocol.format.ArchiveRecord.Mark;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyEnd;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyPage;
+import dev.stator.protocol.format.ArchiveRecord.Watermark;
 import dev.stator.protocol.format.PartitionState;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What three real shards give their spools, and when it is durable. */
 class SpoolingTest {
-    private static final ArchiveOrders.Base ORDER = new ArchiveOrders.Base(ModelGroup.ID, 1);
+    private static final ArchiveOrders.FullCopyOrder ORDER =
+            new ArchiveOrders.FullCopyOrder(ModelGroup.ID, 1);
 
     private final ModelGroup group = new ModelGroup(1, FeatureLevel.HIGHEST);
     private final long firstLsn = group.committedLsn() + 1;
@@ -139,20 +140,20 @@ class SpoolingTest {
         group.await("all are dropped", () -> group.statuses().findAny().isEmpty());
 
         group.nodes.forEach(node -> assertHasAllUpTo(node, lsn));
-        assertThat(spool(leader).all(Mark.class))
+        assertThat(spool(leader).all(Watermark.class))
                 .singleElement()
-                .extracting(Mark::lsn, Mark::settledMicros, Mark::demand)
-                .containsExactly(lsn, nowMicros, Mark.LAST);
+                .extracting(Watermark::lsn, Watermark::closedMicros, Watermark::uploadRequest)
+                .containsExactly(lsn, nowMicros, Watermark.LAST);
     }
 
-    private List<Mark> markAll(TableId... tables) {
+    private List<Watermark> markAll(TableId... tables) {
         Marks.Order order = new Marks.Order(77, 5, List.of(tables));
-        List<Mark> marks = new ArrayList<>();
+        List<Watermark> marks = new ArrayList<>();
         group.nodes.forEach(node -> node.after(0, shard -> shard.mark(order, group.nowNanos)));
         group.runFor(1);
         for (ModelNode node : group.nodes) {
             spool(node).flush();
-            marks.addAll(spool(node).all(Mark.class));
+            marks.addAll(spool(node).all(Watermark.class));
             spool(node).records.clear();
         }
         return marks;
@@ -164,7 +165,11 @@ class SpoolingTest {
         long lsn = group.committedLsn();
         assertThat(markAll())
                 .singleElement()
-                .extracting(Mark::lsn, Mark::range, Mark::settledMicros, Mark::demand)
+                .extracting(
+                        Watermark::lsn,
+                        Watermark::range,
+                        Watermark::closedMicros,
+                        Watermark::uploadRequest)
                 .containsExactly(lsn, KeyRange.ALL, 77L, 5L);
         group.runFor(100);
         assertThat(group.committedLsn()).isEqualTo(lsn);
@@ -176,7 +181,7 @@ class SpoolingTest {
         TableId table = markAll().getFirst().table();
         TableId other = new TableId(table.value() + 1);
         assertThat(markAll(other)).isEmpty();
-        assertThat(markAll(table, other)).extracting(Mark::table).containsExactly(table);
+        assertThat(markAll(table, other)).extracting(Watermark::table).containsExactly(table);
     }
 
     @Test
@@ -192,7 +197,7 @@ class SpoolingTest {
         assertThat(group.nodes).allMatch(node -> spool(node).entries.isEmpty());
     }
 
-    private void order(ModelNode node, List<ArchiveOrders.Base> orders) {
+    private void order(ModelNode node, List<ArchiveOrders.FullCopyOrder> orders) {
         node.after(0, shard -> shard.orderBases(orders, (_, isWhole) -> ended.add(isWhole)));
     }
 
@@ -209,9 +214,9 @@ class SpoolingTest {
         spool(node).flush();
 
         assertThat(ended).containsExactly(true);
-        BaseEnd end = spool(node).all(BaseEnd.class).getFirst();
+        FullCopyEnd end = spool(node).all(FullCopyEnd.class).getFirst();
         assertThat(end.lsn()).isLessThan(group.committedLsn());
-        List<BasePage> pages = spool(node).all(BasePage.class);
+        List<FullCopyPage> pages = spool(node).all(FullCopyPage.class);
         assertThat(pages).hasSize(end.pages()).hasSizeGreaterThan(1);
         Map<PlacementKey, Bytes> found = new TreeMap<>();
         pages.forEach(page -> page.versions().forEach(each -> found.put(each.key(), each.item())));
@@ -264,7 +269,7 @@ class SpoolingTest {
         spool(node).flush();
 
         assertThat(ended).containsExactly(false);
-        assertThat(spool(node).all(BaseEnd.class)).isEmpty();
+        assertThat(spool(node).all(FullCopyEnd.class)).isEmpty();
     }
 
     @Test
@@ -278,13 +283,13 @@ class SpoolingTest {
         drop(leader);
         group.runFor(100);
 
-        assertThat(spool(leader).all(Mark.class))
+        assertThat(spool(leader).all(Watermark.class))
                 .singleElement()
                 .satisfies(mark -> {
                     assertThat(mark.lsn()).isEqualTo(lsn);
-                    assertThat(mark.settledMicros())
+                    assertThat(mark.closedMicros())
                             .isBetween(writtenMicros - 1, writtenMicros + 5_000);
-                    assertThat(mark.demand()).isZero();
+                    assertThat(mark.uploadRequest()).isZero();
                 });
     }
 }

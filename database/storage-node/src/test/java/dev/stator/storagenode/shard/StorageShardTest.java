@@ -100,7 +100,7 @@ class StorageShardTest extends ShardFixture {
     }
 
     private static StorePosition appliedUpTo(long lsn) {
-        PartitionState.Records records = PartitionState.Records.NONE.withOwnRows();
+        PartitionState.ChangeRecords records = PartitionState.ChangeRecords.NONE.withOwnRows();
         return new StorePosition(
                 lsn,
                 new PartitionState(LED_BY_B, 0, records, Optional.empty(), SplitHistory.NONE)
@@ -188,7 +188,7 @@ class StorageShardTest extends ShardFixture {
                 .anyMatch(envelope ->
                         envelope.message()
                                 instanceof
-                                Message.Replication(GroupId group, GroupMessage.Inquiry inquiry));
+                                Message.Replication(GroupId group, GroupMessage.PreVote inquiry));
     }
 
     // ---- Entries
@@ -317,7 +317,7 @@ class StorageShardTest extends ShardFixture {
         assertThat(effects.batches).isEmpty();
         assertThat(effects.sent)
                 .extracting(Envelope::message)
-                .containsExactly(new SnapshotMessage.SnapshotTaken(GROUP, 1L << 32, 0));
+                .containsExactly(new SnapshotMessage.ChunkAcknowledged(GROUP, 1L << 32, 0));
     }
 
     /** What the one before it holds would be missing. */
@@ -353,7 +353,7 @@ class StorageShardTest extends ShardFixture {
         effects.flushes.getFirst().run();
         assertThat(effects.sent)
                 .extracting(Envelope::message)
-                .contains(new SnapshotMessage.SnapshotTaken(GROUP, 1L << 32, 1));
+                .contains(new SnapshotMessage.ChunkAcknowledged(GROUP, 1L << 32, 1));
     }
 
     @Test
@@ -367,7 +367,7 @@ class StorageShardTest extends ShardFixture {
         effects.flushes.getFirst().run();
         assertThat(effects.sent)
                 .extracting(Envelope::message)
-                .contains(new SnapshotMessage.SnapshotTaken(GROUP, 1L << 32, 0));
+                .contains(new SnapshotMessage.ChunkAcknowledged(GROUP, 1L << 32, 0));
         assertThat(shard.status(0)).singleElement().matches(status -> status.committedLsn() == 10);
     }
 
@@ -562,7 +562,7 @@ class StorageShardTest extends ShardFixture {
                 1, GROUP, new PartitionRequest.Get(key, false, Optional.empty()));
     }
 
-    private static final GroupMessage NEEDS_SNAPSHOT = new GroupMessage.Unfilled(LED_BY_B);
+    private static final GroupMessage NEEDS_SNAPSHOT = new GroupMessage.StoreEmpty(LED_BY_B);
 
     /** Its entries in between are gone; a store that began anew is such a one. */
     @Test

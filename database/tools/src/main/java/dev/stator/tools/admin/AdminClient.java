@@ -11,6 +11,7 @@ import dev.stator.model.admin.GroupCall.Groups;
 import dev.stator.model.admin.GroupCall.ListGroups;
 import dev.stator.model.admin.GroupCall.ListPartitions;
 import dev.stator.model.admin.GroupCall.Partitions;
+import dev.stator.model.admin.MonitorCall.ListAlarms;
 import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.Nodes;
 import dev.stator.model.admin.OperatorCall;
@@ -19,12 +20,11 @@ import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.admin.ReplicationCall.Replication;
 import dev.stator.model.admin.ScrubCall.ListScrubs;
 import dev.stator.model.admin.ScrubCall.Scrubs;
-import dev.stator.model.admin.WatchCall.ListAlarms;
 import dev.stator.model.error.ApiException;
 import dev.stator.tools.admin.FailedCallException.NoQuorumException;
 import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.MalformedAnswerException;
-import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.Health;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Makes the calls of operators at one node. */
-public record AdminClient(WaitingClient client) {
+public record AdminClient(BlockingClient client) {
     private static final String OPERATIONS = "StatorAdmin_20261221.";
     private static final String TABLES = "\"Tables\":[";
 
@@ -54,10 +54,10 @@ public record AdminClient(WaitingClient client) {
      */
     public <A> Answered<A> call(OperatorCall<A> call) throws IOException, InterruptedException {
         String name = OperatorCallJson.name(call);
-        WaitingClient.Response response =
+        BlockingClient.Response response =
                 client.call(
                         OPERATIONS + name,
-                        OperatorCallJson.writeCall(call).written().getBytes(UTF_8));
+                        OperatorCallJson.writeCall(call).serialize().getBytes(UTF_8));
         if (!response.isSuccess()) {
             throw FailedCallException.of(response);
         }
@@ -76,10 +76,11 @@ public record AdminClient(WaitingClient client) {
     /**
      * Returns the nodes as the asked one hears them; empty where its version does not tell that.
      */
-    public Optional<Answered<Nodes>> nodesAsHeard() throws IOException, InterruptedException {
+    public Optional<Answered<Nodes>> nodesByReachability()
+            throws IOException, InterruptedException {
         try {
             return Optional.of(call(new ListNodes(true)))
-                    .filter(heard -> heard.answer().heardBy().isPresent());
+                    .filter(listed -> listed.answer().heardBy().isPresent());
         } catch (NoQuorumException ofEarlierVersion) {
             return Optional.empty();
         }
@@ -129,12 +130,12 @@ public record AdminClient(WaitingClient client) {
             return first;
         }
         // One tree of all tables would not fit into a tool's heap.
-        String rest = OperatorCallJson.write(all.with(List.of())).written();
+        String rest = OperatorCallJson.write(all.with(List.of())).serialize();
         int at = rest.indexOf(TABLES) + TABLES.length();
         return new Answered<>(
                 all,
                 all.tables().stream()
-                        .map(table -> OperatorCallJson.write(table).written())
+                        .map(table -> OperatorCallJson.write(table).serialize())
                         .collect(
                                 Collectors.joining(
                                         ",", rest.substring(0, at), rest.substring(at))));
@@ -213,9 +214,9 @@ public record AdminClient(WaitingClient client) {
         return health(true);
     }
 
-    private void addRemarks(Health health) throws IOException, InterruptedException {
+    private void addWarnings(Health health) throws IOException, InterruptedException {
         try {
-            ask(new ListRemarks()).remarks().forEach(health::remark);
+            ask(new ListRemarks()).remarks().forEach(health::warn);
             // The call would wait for nodes that are down.
             if (health.isHealthy() || health.doAllNodesAnswer()) {
                 health.add(ask(new ListAlarms()));
@@ -237,9 +238,9 @@ public record AdminClient(WaitingClient client) {
     }
 
     /**
-     * @param judgesArchive false to judge the replicas alone
+     * @param checksArchive false to judge the replicas alone
      */
-    public Health health(boolean judgesArchive) throws IOException, InterruptedException {
+    public Health health(boolean checksArchive) throws IOException, InterruptedException {
         try {
             Health health = Health.of(ask(new ListNodes(false)));
             list(ListGroups::new, Groups::lastGroup, page -> page.groups().forEach(health::add));
@@ -249,20 +250,20 @@ public record AdminClient(WaitingClient client) {
                 // A cluster of an earlier version has no scrub.
             }
             try {
-                if (judgesArchive) {
+                if (checksArchive) {
                     health.addArchive(withAllTables(ask(DescribeArchive.FIRST_PAGE)));
                 }
             } catch (UnsupportedCallException e) {
                 // A cluster of an earlier version has no archive.
             }
-            if (judgesArchive) {
+            if (checksArchive) {
                 addReplication(health);
-                addRemarks(health);
+                addWarnings(health);
             }
             return health;
         } catch (NoQuorumException e) {
             return Health.withoutQuorum(
-                    nodesAsHeard()
+                    nodesByReachability()
                             .map(Answered::answer)
                             .orElse(new Nodes(List.of(), Optional.empty())));
         }

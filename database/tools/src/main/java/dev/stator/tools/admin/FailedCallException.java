@@ -2,7 +2,7 @@ package dev.stator.tools.admin;
 
 import dev.stator.interchange.json.Json;
 import dev.stator.model.admin.ErrorReason;
-import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.client.BlockingClient;
 import java.io.IOException;
 
 /** A node has answered an operator's call with an error. Unless it is a refusal, it may pass. */
@@ -49,7 +49,7 @@ public sealed class FailedCallException extends IOException {
         }
     }
 
-    static FailedCallException of(WaitingClient.Response error) {
+    static FailedCallException of(BlockingClient.Response error) {
         String type = error.errorType();
         String detail = error.message();
         Json named = Json.of(error.body()).orElse(Json.missing()).member("Reason");

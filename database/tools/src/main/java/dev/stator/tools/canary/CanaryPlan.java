@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record CanaryPlan(
         List<Target> targets,
         Credentials credentials,
-        @Nullable Path authorities,
+        @Nullable Path caBundle,
         Optional<CanaryTable> keptTable) {
 
     /** An endpoint, and the one that serves the streams of its tables. */

@@ -22,7 +22,7 @@ public record CanaryReport(Instant from, Instant to, List<EndpointTally> endpoin
     /**
      * @param byOperation whether each operation gets a row
      */
-    public String forPeople(boolean byOperation) {
+    public String asText(boolean byOperation) {
         List<String> lines = new ArrayList<>();
         for (EndpointTally tally : endpoints) {
             lines.add(tally.endpoint());
@@ -44,15 +44,15 @@ public record CanaryReport(Instant from, Instant to, List<EndpointTally> endpoin
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String row(String name, Figures figures) {
-        boolean hasLatency = figures.succeeded() > 0;
+    private static String row(String name, CallStats stats) {
+        boolean hasLatency = stats.succeeded() > 0;
         return ROW.formatted(
                 name,
-                figures.calls(),
-                figures.failed(),
-                figures.calls() == 0 ? "-" : decimal(100 * (1 - figures.failedShare())) + " %",
-                hasLatency ? decimal(figures.p50Millis()) : "-",
-                hasLatency ? decimal(figures.p99Millis()) : "-");
+                stats.calls(),
+                stats.failed(),
+                stats.calls() == 0 ? "-" : decimal(100 * (1 - stats.failedShare())) + " %",
+                hasLatency ? decimal(stats.p50Millis()) : "-",
+                hasLatency ? decimal(stats.p99Millis()) : "-");
     }
 
     private static String decimal(double value) {
@@ -92,13 +92,13 @@ public record CanaryReport(Instant from, Instant to, List<EndpointTally> endpoin
     }
 
     /** Writes figures as a member, with the names that the server's measure has for them. */
-    public static void write(String name, Figures figures, JsonGenerator out) {
+    public static void write(String name, CallStats stats, JsonGenerator out) {
         out.writeObjectPropertyStart(name);
-        out.writeNumberProperty("Requests", figures.calls());
-        out.writeNumberProperty("Failed", figures.failed());
-        if (figures.succeeded() > 0) {
-            out.writeNumberProperty("P50Millis", figures.p50Millis());
-            out.writeNumberProperty("P99Millis", figures.p99Millis());
+        out.writeNumberProperty("Requests", stats.calls());
+        out.writeNumberProperty("Failed", stats.failed());
+        if (stats.succeeded() > 0) {
+            out.writeNumberProperty("P50Millis", stats.p50Millis());
+            out.writeNumberProperty("P99Millis", stats.p99Millis());
         }
         out.writeEndObject();
     }

@@ -37,7 +37,7 @@ public final class CanaryRun implements AutoCloseable {
     private final String id = UUID.randomUUID().toString().substring(0, ID_DIGITS);
     private final CanaryTable table;
     private final ClientLoop loop;
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<EndpointProbe> probes = new ArrayList<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread stopHook = new Thread(this::stop);
@@ -52,9 +52,9 @@ public final class CanaryRun implements AutoCloseable {
         this.changes = changes;
         this.warnings = warnings;
         table = plan.keptTable().orElseGet(() -> new CanaryTable("stator-canary-" + id, true));
-        loop = new ClientLoop(plan.authorities());
+        loop = new ClientLoop(plan.caBundle());
         for (CanaryPlan.Target target : plan.targets()) {
-            lanes.add(new Lane(target, new Canary(table, id + "-" + lanes.size())));
+            probes.add(new EndpointProbe(target, new Canary(table, id + "-" + probes.size())));
         }
         Runtime.getRuntime().addShutdownHook(stopHook);
     }
@@ -63,25 +63,25 @@ public final class CanaryRun implements AutoCloseable {
     public void prepare() throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + PREPARATION_MAX.toNanos();
         int at = 0;
-        int hopeless = 0;
+        int permanentFailures = 0;
         String problem = "it is not active";
         do {
-            try (EndpointConnection connection = lanes.get(at).connect()) {
+            try (EndpointConnection connection = probes.get(at).connect()) {
                 if (table.prepare(connection)) {
                     mayHaveTable = true;
                     return;
                 }
                 mayHaveTable = true;
-                hopeless = 0;
+                permanentFailures = 0;
             } catch (IOException e) {
-                boolean lasts =
+                boolean isPermanent =
                         e instanceof CanaryTable.UnusableException || e instanceof ConnectException;
-                mayHaveTable |= !lasts;
-                hopeless = lasts ? hopeless + 1 : 0;
+                mayHaveTable |= !isPermanent;
+                permanentFailures = isPermanent ? permanentFailures + 1 : 0;
                 problem = String.valueOf(e.getMessage());
-                at = (at + 1) % lanes.size();
+                at = (at + 1) % probes.size();
             }
-        } while (hopeless < lanes.size()
+        } while (permanentFailures < probes.size()
                 && System.nanoTime() - deadlineNanos < 0
                 && !stopping.await(PREPARATION_STEP_MILLIS, TimeUnit.MILLISECONDS));
         throw new IOException("the canary cannot use the table " + table.name() + ": " + problem);
@@ -98,8 +98,8 @@ public final class CanaryRun implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<EndpointTally>> running = new ArrayList<>();
-            for (Lane lane : lanes) {
-                running.add(threads.submit(() -> lane.run(rounds, interval, deadlineNanos)));
+            for (EndpointProbe probe : probes) {
+                running.add(threads.submit(() -> probe.run(rounds, interval, deadlineNanos)));
             }
             List<EndpointTally> tallies = new ArrayList<>();
             for (Future<EndpointTally> each : running) {
@@ -146,8 +146,8 @@ public final class CanaryRun implements AutoCloseable {
 
     private void deleteTable() throws InterruptedException {
         String problem = "";
-        for (Lane lane : lanes) {
-            try (EndpointConnection connection = lane.connect()) {
+        for (EndpointProbe probe : probes) {
+            try (EndpointConnection connection = probe.connect()) {
                 table.delete(connection);
                 return;
             } catch (IOException e) {
@@ -158,13 +158,13 @@ public final class CanaryRun implements AutoCloseable {
     }
 
     /** The rounds through one endpoint. */
-    private final class Lane {
+    private final class EndpointProbe {
         private final CanaryPlan.Target target;
         private final Canary canary;
         private boolean fails;
         private long dueNanos = System.nanoTime();
 
-        Lane(CanaryPlan.Target target, Canary canary) {
+        EndpointProbe(CanaryPlan.Target target, Canary canary) {
             this.target = target;
             this.canary = canary;
         }
@@ -176,7 +176,9 @@ public final class CanaryRun implements AutoCloseable {
         EndpointTally run(int rounds, Duration interval, long deadlineNanos)
                 throws InterruptedException {
             EndpointTally tally = new EndpointTally(target.tables().name());
-            for (int made = 0; made < rounds && (made == 0 || isInTime(deadlineNanos)); made++) {
+            for (int completed = 0;
+                    completed < rounds && (completed == 0 || isInTime(deadlineNanos));
+                    completed++) {
                 if (stopping.await(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     break;
                 }
@@ -184,7 +186,7 @@ public final class CanaryRun implements AutoCloseable {
                 try (EndpointConnection connection = connect()) {
                     List<Outcome> round = canary.round(connection, List.of(Check.values()));
                     tally.add(round);
-                    tell(round.stream().filter(outcome -> !outcome.passed()).toList());
+                    reportChange(round.stream().filter(outcome -> !outcome.passed()).toList());
                 }
             }
             return tally;
@@ -194,7 +196,7 @@ public final class CanaryRun implements AutoCloseable {
             return dueNanos - deadlineNanos < 0 && System.nanoTime() - deadlineNanos < 0;
         }
 
-        private void tell(List<Outcome> failures) {
+        private void reportChange(List<Outcome> failures) {
             if (fails == failures.isEmpty()) {
                 fails = !fails;
                 changes.accept(

@@ -1,27 +1,27 @@
 package dev.stator.tools.canary;
 
 import dev.stator.interchange.canary.Connection;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
-import dev.stator.tools.client.WaitingClient;
 import java.io.IOException;
 
 /** The connection of one round. It is new, so a server that accepts no more is noticed. */
 final class EndpointConnection implements Connection, AutoCloseable {
-    private final WaitingClient tables;
-    private final WaitingClient streams;
+    private final BlockingClient tables;
+    private final BlockingClient streams;
 
     EndpointConnection(ClientLoop loop, CanaryPlan.Target target, Credentials credentials) {
-        tables = new WaitingClient(loop, target.tables(), credentials, TIMEOUT_SECONDS);
+        tables = new BlockingClient(loop, target.tables(), credentials, TIMEOUT_SECONDS);
         streams =
                 target.streams().uri().equals(target.tables().uri())
                         ? tables
-                        : new WaitingClient(loop, target.streams(), credentials, TIMEOUT_SECONDS);
+                        : new BlockingClient(loop, target.streams(), credentials, TIMEOUT_SECONDS);
     }
 
     @Override
     public Reply call(String target, byte[] body) throws IOException, InterruptedException {
-        WaitingClient.Response response =
+        BlockingClient.Response response =
                 (target.startsWith(STREAMS) ? streams : tables).call(target, body);
         return new Reply(response.status(), response.body());
     }

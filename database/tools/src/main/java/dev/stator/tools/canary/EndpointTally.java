@@ -61,7 +61,7 @@ public final class EndpointTally {
     }
 
     /** Sums up some operations. Latencies are those of the calls that passed. */
-    public Figures of(Predicate<Call> wanted) {
+    public CallStats of(Predicate<Call> wanted) {
         Histogram micros = new Histogram(DIGITS);
         long failures = 0;
         for (Call call : Call.values()) {
@@ -72,14 +72,14 @@ public final class EndpointTally {
                 }
             }
         }
-        return new Figures(
+        return new CallStats(
                 micros.getTotalCount() + failures,
                 failures,
                 micros.getValueAtPercentile(50) / MICROS_PER_MILLI,
                 micros.getValueAtPercentile(99) / MICROS_PER_MILLI);
     }
 
-    public Figures total() {
+    public CallStats total() {
         return of(_ -> true);
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.tools.cli;
 
 import dev.stator.interchange.command.CommandList;
-import dev.stator.tools.cli.Question.Terminal;
+import dev.stator.tools.cli.AdminSubcommand.Terminal;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,48 +56,48 @@ final class AdminCommand {
         groups.put(
                 "Health",
                 List.of(
-                        new NodeQuestions.HealthCheck(terminal).commandLine(),
-                        new AlarmsQuestion(terminal).commandLine(),
-                        new AvailabilityQuestion(terminal).commandLine(),
-                        new NodeQuestions.Events(terminal).commandLine(),
-                        new ScrubQuestion(terminal).commandLine()));
+                        new NodeCommands.HealthCommand(terminal).commandLine(),
+                        new AlarmsCommand(terminal).commandLine(),
+                        new AvailabilityCommand(terminal).commandLine(),
+                        new NodeCommands.EventsCommand(terminal).commandLine(),
+                        new ScrubCommand(terminal).commandLine()));
         groups.put(
                 "Nodes",
                 List.of(
-                        new NodeQuestions.Nodes(terminal).commandLine(),
-                        new NodeQuestions.Drain(terminal, "drain", true).commandLine(),
-                        new NodeQuestions.Drain(terminal, "undrain", false).commandLine(),
-                        new NodeQuestions.Replace(terminal).commandLine(),
-                        new NodeQuestions.Remove(terminal).commandLine(),
+                        new NodeCommands.NodesCommand(terminal).commandLine(),
+                        new NodeCommands.DrainCommand(terminal, "drain", true).commandLine(),
+                        new NodeCommands.DrainCommand(terminal, "undrain", false).commandLine(),
+                        new NodeCommands.ReplaceCommand(terminal).commandLine(),
+                        new NodeCommands.RemoveCommand(terminal).commandLine(),
                         new UpgradeCheckCommand(out, environment).commandLine()));
         groups.put(
                 "Tables and load",
                 List.of(
-                        new PartitionQuestions.Tables(terminal).commandLine(),
-                        new PartitionQuestions.Partitions(terminal).commandLine(),
-                        new PartitionQuestions.Groups(terminal).commandLine(),
-                        new HotQuestion(terminal).commandLine(),
-                        new ThrottlingQuestion(terminal).commandLine()));
-        groups.put("Policies", List.of(new ExplainQuestion(terminal).commandLine()));
+                        new PartitionCommands.TablesCommand(terminal).commandLine(),
+                        new PartitionCommands.PartitionsCommand(terminal).commandLine(),
+                        new PartitionCommands.GroupsCommand(terminal).commandLine(),
+                        new HotCommand(terminal).commandLine(),
+                        new ThrottlingCommand(terminal).commandLine()));
+        groups.put("Policies", List.of(new ExplainCommand(terminal).commandLine()));
         groups.put(
                 "Global tables",
                 List.of(
-                        new ReplicationQuestion(terminal).commandLine(),
-                        new PauseQuestion(terminal, true).commandLine(),
-                        new PauseQuestion(terminal, false).commandLine(),
-                        new RemoveRegionQuestion(terminal).commandLine(),
-                        new ReconcileQuestion(terminal).commandLine(),
-                        new AcceptRemovalQuestion(terminal).commandLine()));
+                        new ReplicationCommand(terminal).commandLine(),
+                        new PauseCommand(terminal, true).commandLine(),
+                        new PauseCommand(terminal, false).commandLine(),
+                        new RemoveRegionCommand(terminal).commandLine(),
+                        new ReconcileCommand(terminal).commandLine(),
+                        new AcceptRemovalCommand(terminal).commandLine()));
         groups.put(
                 "Backups and restores",
                 List.of(
-                        new ArchiveQuestions.Archive(terminal).commandLine(),
-                        new ArchiveCheckQuestion(terminal).commandLine(),
-                        new ArchiveQuestions.Restore(terminal).commandLine(),
+                        new ArchiveCommands.ArchiveCommand(terminal).commandLine(),
+                        new ArchiveCheckCommand(terminal).commandLine(),
+                        new ArchiveCommands.RestoreCommand(terminal).commandLine(),
                         new RestoreClusterCommand(out, environment).commandLine(),
-                        new ArchiveQuestions.Jobs(terminal).commandLine(),
-                        new AcceptLossQuestion(terminal).commandLine(),
-                        new ConfirmClockQuestion(terminal).commandLine()));
+                        new ArchiveCommands.JobsCommand(terminal).commandLine(),
+                        new AcceptLossCommand(terminal).commandLine(),
+                        new ConfirmClockCommand(terminal).commandLine()));
         return groups;
     }
 }

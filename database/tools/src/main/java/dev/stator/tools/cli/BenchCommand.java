@@ -8,9 +8,9 @@ import dev.stator.tools.load.BenchPlan;
 import dev.stator.tools.load.BenchResult;
 import dev.stator.tools.load.BenchRun;
 import dev.stator.tools.load.KeyChooser.Distribution;
-import dev.stator.tools.load.Pace;
+import dev.stator.tools.load.Pacing;
 import dev.stator.tools.load.RequestSource;
-import dev.stator.tools.load.Tables;
+import dev.stator.tools.load.TableSpec;
 import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import dev.stator.tools.report.BenchJson;
@@ -217,46 +217,46 @@ final class BenchCommand implements Callable<Integer> {
     private BenchPlan plan() {
         Double requestsPerSecond = rate.getValue();
         if (requestsPerSecond != null && requestsPerSecond <= 0) {
-            throw wrong("--rate must be positive");
+            throw usageError("--rate must be positive");
         }
-        Pace pace =
+        Pacing pacing =
                 requestsPerSecond == null
-                        ? new Pace.ClosedLoop()
-                        : new Pace.OpenLoop(requestsPerSecond);
+                        ? new Pacing.ClosedLoop()
+                        : new Pacing.OpenLoop(requestsPerSecond);
         int threadCount = positive(threads);
         int connectionCount = positive(connections);
         if (threadCount > connectionCount) {
-            throw wrong("there must be a connection for each thread");
+            throw usageError("there must be a connection for each thread");
         }
         int timeoutMillis = (int) TimeUnit.SECONDS.toMillis(positive(timeout));
         return new BenchPlan(
                 endpoints(),
                 workloads(),
                 credentials(),
-                new BenchPlan.Client(
-                        connectionCount, threadCount, timeoutMillis, signing.authorities()),
-                new BenchPlan.Timing(pace, seconds(warmUp), positive(duration), positive(rounds)),
+                new BenchPlan.ClientSettings(
+                        connectionCount, threadCount, timeoutMillis, signing.caBundle()),
+                new BenchPlan.Timing(pacing, seconds(warmUp), positive(duration), positive(rounds)),
                 data(),
                 seed.<Integer>getValue());
     }
 
     /** Tables of several sizes have the size in their names, so that kept ones are found again. */
-    private List<BenchPlan.Data> data() {
+    private List<BenchPlan.DataSet> data() {
         List<Integer> counts = keyCounts();
         int bytes = itemBytes.getValue();
-        if (bytes < Tables.ITEM_BYTES_MIN || bytes > Tables.ITEM_BYTES_MAX) {
-            throw wrong(
+        if (bytes < TableSpec.ITEM_BYTES_MIN || bytes > TableSpec.ITEM_BYTES_MAX) {
+            throw usageError(
                     "--item-bytes is from "
-                            + Tables.ITEM_BYTES_MIN
+                            + TableSpec.ITEM_BYTES_MIN
                             + " to "
-                            + Tables.ITEM_BYTES_MAX);
+                            + TableSpec.ITEM_BYTES_MAX);
         }
-        List<BenchPlan.Data> data = new ArrayList<>();
+        List<BenchPlan.DataSet> data = new ArrayList<>();
         for (int count : counts) {
             String suffix = counts.size() == 1 ? "" : "-" + count + "x" + bytes;
             data.add(
-                    new BenchPlan.Data(
-                            new Tables(table.<String>getValue() + suffix, bytes, values()),
+                    new BenchPlan.DataSet(
+                            new TableSpec(table.<String>getValue() + suffix, bytes, values()),
                             new RequestSource.KeySpace(count, distribution()),
                             keep.getValue()));
         }
@@ -267,7 +267,7 @@ final class BenchCommand implements Callable<Integer> {
         try {
             return ValueText.of(values.getValue());
         } catch (IllegalArgumentException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 
@@ -278,14 +278,14 @@ final class BenchCommand implements Callable<Integer> {
             try {
                 count = Integer.parseInt(text);
             } catch (NumberFormatException e) {
-                throw wrong(
+                throw usageError(
                         "--keys takes numbers up to " + Integer.MAX_VALUE + ", not '" + text + "'");
             }
             if (count <= 0) {
-                throw wrong("--keys must be positive");
+                throw usageError("--keys must be positive");
             }
             if (counts.contains(count)) {
-                throw wrong("--keys names " + count + " twice");
+                throw usageError("--keys names " + count + " twice");
             }
             counts.add(count);
         }
@@ -308,7 +308,7 @@ final class BenchCommand implements Callable<Integer> {
     private int positive(OptionSpec option) {
         int value = option.getValue();
         if (value <= 0) {
-            throw wrong(option.longestName() + " must be positive");
+            throw usageError(option.longestName() + " must be positive");
         }
         return value;
     }
@@ -316,7 +316,7 @@ final class BenchCommand implements Callable<Integer> {
     private int seconds(OptionSpec option) {
         int value = option.getValue();
         if (value < 0) {
-            throw wrong(option.longestName() + " must not be negative");
+            throw usageError(option.longestName() + " must not be negative");
         }
         return value;
     }
@@ -330,7 +330,7 @@ final class BenchCommand implements Callable<Integer> {
         for (String each : compared) {
             int equals = each.indexOf('=');
             if (equals <= 0) {
-                throw wrong("--compare takes NAME=URL, not " + each);
+                throw usageError("--compare takes NAME=URL, not " + each);
             }
             endpoints.add(endpoint(each.substring(0, equals), each.substring(equals + 1)));
         }
@@ -342,12 +342,12 @@ final class BenchCommand implements Callable<Integer> {
         try {
             direct = new Endpoint(name, URI.create(url));
         } catch (IllegalArgumentException e) {
-            throw wrong("an endpoint is a URL like " + DEFAULT_ENDPOINT + ", not " + url);
+            throw usageError("an endpoint is a URL like " + DEFAULT_ENDPOINT + ", not " + url);
         }
         try {
             return direct.behindProxyOf(environment);
         } catch (IllegalArgumentException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 
@@ -356,7 +356,8 @@ final class BenchCommand implements Callable<Integer> {
         List<Workload> workloads = new ArrayList<>();
         for (String label : labels.split(",", -1)) {
             workloads.add(
-                    Workload.of(label).orElseThrow(() -> wrong("there is no workload " + label)));
+                    Workload.of(label)
+                            .orElseThrow(() -> usageError("there is no workload " + label)));
         }
         return workloads;
     }
@@ -368,10 +369,10 @@ final class BenchCommand implements Callable<Integer> {
                 return each;
             }
         }
-        throw wrong("--distribution is uniform or zipfian, not " + kind);
+        throw usageError("--distribution is uniform or zipfian, not " + kind);
     }
 
-    private ParameterException wrong(String problem) {
+    private ParameterException usageError(String problem) {
         return new ParameterException(spec.commandLine(), problem);
     }
 }

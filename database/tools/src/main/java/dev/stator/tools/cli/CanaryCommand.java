@@ -97,11 +97,11 @@ final class CanaryCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--interval must be from 0 to " + INTERVAL_SECONDS_MAX);
         }
-        Duration pace = Duration.ofMillis(Math.round(seconds * 1_000));
+        Duration period = Duration.ofMillis(Math.round(seconds * 1_000));
         boolean isEndless = count == 0;
         CanaryPlan plan =
                 new CanaryPlan(
-                        server.targets(true), server.credentials(), server.authorities(), kept());
+                        server.targets(true), server.credentials(), server.caBundle(), kept());
         try (CanaryRun run = new CanaryRun(plan, err::println, err::println)) {
             run.prepare();
             CanaryReport report;
@@ -109,10 +109,10 @@ final class CanaryCommand implements Callable<Integer> {
                 Instant from = now();
                 List<EndpointTally> tallies =
                         isEndless
-                                ? run.measure(Integer.MAX_VALUE, pace, REPORT_PERIOD)
-                                : run.measure(count, pace, UNLIMITED);
+                                ? run.measure(Integer.MAX_VALUE, period, REPORT_PERIOD)
+                                : run.measure(count, period, UNLIMITED);
                 report = new CanaryReport(from, now(), tallies);
-                out.println(json.getValue() ? report.asJson() : report.forPeople(!isEndless));
+                out.println(json.getValue() ? report.asJson() : report.asText(!isEndless));
             } while (isEndless && !run.isStopping() && !out.checkError());
             return report.passes() ? ToolsCommand.OK : ToolsCommand.FAILED;
         }

@@ -12,7 +12,7 @@ import dev.stator.model.admin.JobCall.RestoreSource;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.admin.FailedCallException;
 import dev.stator.tools.admin.FailedCallException.RefusedCallException;
-import dev.stator.tools.report.ClusterPlan;
+import dev.stator.tools.report.ClusterRestorePlan;
 import dev.stator.tools.report.JobTable;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -43,27 +43,27 @@ final class ClusterRestoreRun {
     private static final long THROTTLED_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final AdminClient client;
-    private final Consumer<String> say;
+    private final Consumer<String> log;
 
     private final long run = new SecureRandom().nextLong();
     private RestoreSource source;
 
     private final Set<String> begun = new HashSet<>();
     private final Set<String> ended = new HashSet<>();
-    private long saidNanos = System.nanoTime();
+    private long loggedNanos = System.nanoTime();
 
     /**
-     * @param say takes the lines of progress
+     * @param log takes the lines of progress
      */
-    ClusterRestoreRun(AdminClient client, RestoreSource source, Consumer<String> say) {
+    ClusterRestoreRun(AdminClient client, RestoreSource source, Consumer<String> log) {
         this.client = client;
         this.source = source;
-        this.say = say;
+        this.log = log;
     }
 
     /** Waits for the plan. All later requests are about its moment. */
-    ClusterPlan plan() throws IOException, InterruptedException {
-        ClusterPlan plan = fetch(List.of(), 0);
+    ClusterRestorePlan plan() throws IOException, InterruptedException {
+        ClusterRestorePlan plan = fetch(List.of(), 0);
         PlanSummary chosen = plan.summary();
         source =
                 new RestoreSource(
@@ -77,14 +77,14 @@ final class ClusterRestoreRun {
     }
 
     /** Restores what the plan can, and returns it as it is at the end. */
-    ClusterPlan restore(ClusterPlan first) throws IOException, InterruptedException {
+    ClusterRestorePlan restore(ClusterRestorePlan first) throws IOException, InterruptedException {
         Set<String> wanted = new HashSet<>();
         for (PlanEntry entry : first.entries()) {
             if (entry.isRestorable() && entry.state() != EntryState.DONE) {
                 wanted.add(entry.key());
             }
         }
-        ClusterPlan plan = first;
+        ClusterRestorePlan plan = first;
         while (true) {
             List<PlanEntry> open = new ArrayList<>();
             for (PlanEntry entry : plan.entries()) {
@@ -114,7 +114,7 @@ final class ClusterRestoreRun {
                     case LEFT_OUT, LOST, TAKEN, DONE -> true;
                 };
         if (hasEnded && ended.add(entry.key())) {
-            say.accept(ClusterPlan.line(entry));
+            log.accept(ClusterRestorePlan.line(entry));
         }
         return ended.contains(entry.key());
     }
@@ -130,24 +130,24 @@ final class ClusterRestoreRun {
 
     private void showProgress(int wanted) throws IOException, InterruptedException {
         if (isProgressDue()) {
-            say.accept("progress  %d of %d have ended".formatted(ended.size(), wanted));
+            log.accept("progress  %d of %d have ended".formatted(ended.size(), wanted));
             new JobTable(ask(new ListJobs(), STALLED_NANOS).jobs())
                     .unfinished()
-                    .forEach(job -> say.accept("          " + ClusterPlan.plain(job)));
+                    .forEach(job -> log.accept("          " + ClusterRestorePlan.sanitize(job)));
         }
     }
 
     private boolean isProgressDue() {
-        boolean isDue = System.nanoTime() - saidNanos >= PROGRESS_NANOS;
+        boolean isDue = System.nanoTime() - loggedNanos >= PROGRESS_NANOS;
         if (isDue) {
-            saidNanos = System.nanoTime();
+            loggedNanos = System.nanoTime();
         }
         return isDue;
     }
 
-    private ClusterPlan fetch(List<String> begin, long patienceNanos)
+    private ClusterRestorePlan fetch(List<String> begin, long timeoutNanos)
             throws IOException, InterruptedException {
-        ClusterPlan plan = new ClusterPlan(page(0, begin, patienceNanos));
+        ClusterRestorePlan plan = new ClusterRestorePlan(page(0, begin, timeoutNanos));
         for (OptionalInt next = plan.next(); next.isPresent(); next = plan.next()) {
             PlanPage page = page(next.getAsInt(), List.of(), STALLED_NANOS);
             if (page.entries().isEmpty()) {
@@ -159,13 +159,13 @@ final class ClusterRestoreRun {
         return plan;
     }
 
-    private PlanPage page(int first, List<String> begin, long patienceNanos)
+    private PlanPage page(int first, List<String> begin, long timeoutNanos)
             throws IOException, InterruptedException {
         RestoreCluster call = new RestoreCluster(run, source, first, begin);
-        PlanProgress progress = ask(call, patienceNanos);
+        PlanProgress progress = ask(call, timeoutNanos);
         while (progress.reading().isPresent()) {
             if (isProgressDue()) {
-                say.accept("progress  " + ClusterPlan.plain(progress.reading().get()));
+                log.accept("progress  " + ClusterRestorePlan.sanitize(progress.reading().get()));
             }
             Thread.sleep(POLL_MILLIS);
             progress = ask(call, STALLED_NANOS);
@@ -173,8 +173,7 @@ final class ClusterRestoreRun {
         return progress.page().orElseThrow(() -> new IOException("the answer has no plan"));
     }
 
-    private <A> A ask(JobCall<A> call, long patienceNanos)
-            throws IOException, InterruptedException {
+    private <A> A ask(JobCall<A> call, long timeoutNanos) throws IOException, InterruptedException {
         long sinceNanos = System.nanoTime();
         while (true) {
             try {
@@ -182,16 +181,18 @@ final class ClusterRestoreRun {
             } catch (RefusedCallException e) {
                 String problem =
                         e.is("ValidationException") ? e.detail() : String.valueOf(e.getMessage());
-                throw new IOException(ClusterPlan.plain(problem), e);
+                throw new IOException(ClusterRestorePlan.sanitize(problem), e);
             } catch (IOException e) {
                 boolean isThrottled =
                         e instanceof FailedCallException failed && failed.is("ThrottlingException");
                 if (System.nanoTime() - sinceNanos
-                        >= (isThrottled ? THROTTLED_NANOS : patienceNanos)) {
+                        >= (isThrottled ? THROTTLED_NANOS : timeoutNanos)) {
                     throw e;
                 }
                 if (isProgressDue()) {
-                    say.accept("waiting   " + ClusterPlan.plain(String.valueOf(e.getMessage())));
+                    log.accept(
+                            "waiting   "
+                                    + ClusterRestorePlan.sanitize(String.valueOf(e.getMessage())));
                 }
             }
             Thread.sleep(POLL_MILLIS);

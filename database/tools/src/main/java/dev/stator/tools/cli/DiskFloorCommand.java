@@ -1,7 +1,7 @@
 package dev.stator.tools.cli;
 
-import dev.stator.tools.floor.ClockWatch;
 import dev.stator.tools.floor.DiskFloor;
+import dev.stator.tools.floor.PauseMonitor;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class DiskFloorCommand implements Callable<Integer> {
                     .description("How many seconds to measure.")
                     .build();
 
-    private final OptionSpec watch =
+    private final OptionSpec monitorPauses =
             OptionSpec.builder("--watch")
                     .type(Boolean.class)
                     .arity("0")
@@ -58,7 +58,7 @@ final class DiskFloorCommand implements Callable<Integer> {
                         .addOption(directory)
                         .addOption(size)
                         .addOption(duration)
-                        .addOption(watch);
+                        .addOption(monitorPauses);
         spec.usageMessage()
                 .description(
                         "It appends to a file, and syncs after each append. No write of Stator on this disk is faster than one such sync.");
@@ -67,10 +67,10 @@ final class DiskFloorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (watch.getValue()) {
-            try (ClockWatch clock = ClockWatch.start()) {
+        if (monitorPauses.getValue()) {
+            try (PauseMonitor monitor = PauseMonitor.start()) {
                 DiskFloor.Result result = measure();
-                tell(clock.end(), result);
+                printPauses(monitor.end(), result);
             }
         } else {
             measure();
@@ -78,16 +78,16 @@ final class DiskFloorCommand implements Callable<Integer> {
         return ToolsCommand.OK;
     }
 
-    private void tell(Histogram standstills, DiskFloor.Result result) {
+    private void printPauses(Histogram pauses, DiskFloor.Result result) {
         double seconds = result.elapsedNanos() / (double) TimeUnit.SECONDS.toNanos(1);
-        double millis = standstills.getTotalCount() * standstills.getMean() / 1000;
+        double millis = pauses.getTotalCount() * pauses.getMean() / 1000;
         out.printf(
                 "A busy processor was paused for a millisecond or more %.1f times a second,"
                         + " %.0f ms of each: p50 %.1f ms, max %.1f ms%n",
-                standstills.getTotalCount() / seconds,
+                pauses.getTotalCount() / seconds,
                 millis / seconds,
-                standstills.getValueAtPercentile(50) / 1000.0,
-                standstills.getMaxValue() / 1000.0);
+                pauses.getValueAtPercentile(50) / 1000.0,
+                pauses.getMaxValue() / 1000.0);
     }
 
     private DiskFloor.Result measure() throws IOException {

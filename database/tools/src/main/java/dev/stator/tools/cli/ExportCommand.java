@@ -1,11 +1,11 @@
 package dev.stator.tools.cli;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.tools.transfer.Export;
 import dev.stator.tools.transfer.ExportPlan;
-import dev.stator.tools.transfer.ExportPlan.Form;
+import dev.stator.tools.transfer.ExportPlan.OutputFormat;
+import dev.stator.tools.transfer.ImportExportException;
 import dev.stator.tools.transfer.ImportPlan;
-import dev.stator.tools.transfer.TransferException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -95,17 +95,17 @@ final class ExportCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, TransferException {
+    public Integer call() throws IOException, InterruptedException, ImportExportException {
         ExportPlan plan = plan();
         Export.Result result;
-        try (TransferLine line = new TransferLine(err, "export of " + plan.table())) {
+        try (ProgressBar line = new ProgressBar(err, "export of " + plan.table())) {
             result = new Export(plan, out, line).run();
         }
-        (plan.output() == null && plan.form() != Form.SERVICE ? err : out)
+        (plan.output() == null && plan.format() != OutputFormat.SERVICE ? err : out)
                 .printf(
                         Locale.ROOT,
                         "%s in %s; %,.1f read units%n",
-                        Shown.counted(result.items(), "item"),
+                        DisplayText.counted(result.items(), "item"),
                         result.where(),
                         result.readUnits());
         return ToolsCommand.OK;
@@ -114,50 +114,50 @@ final class ExportCommand implements Callable<Integer> {
     private ExportPlan plan() {
         Double units = rate.getValue();
         if (units != null && units <= 0) {
-            throw wrong("--rate must be positive");
+            throw usageError("--rate must be positive");
         }
         int segments = connections.getValue();
         if (segments <= 0) {
-            throw wrong("--connections must be positive");
+            throw usageError("--connections must be positive");
         }
         Path path = output.getValue();
         boolean isStandard = path == null || path.toString().equals("-");
         return new ExportPlan(
                 table.getValue(),
                 isStandard ? null : path,
-                form(isStandard ? "" : path.toString().toLowerCase(Locale.ROOT)),
+                outputFormat(isStandard ? "" : path.toString().toLowerCase(Locale.ROOT)),
                 consistent.getValue(),
                 units == null ? Double.POSITIVE_INFINITY : units,
                 restart.getValue(),
                 new ImportPlan.Destination(
-                        server.endpoint(), server.credentials(), server.authorities(), segments));
+                        server.endpoint(), server.credentials(), server.caBundle(), segments));
     }
 
-    private Form form(String file) {
+    private OutputFormat outputFormat(String file) {
         @Nullable String name = format.getValue();
         if (name == null) {
             String plain = file.toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
             if (plain.matches(".*\\.(xlsx?|ods|parquet|avro|ion|xml|ya?ml|zip|tar|zst|bz2|xz)")) {
-                throw wrong(
+                throw usageError(
                         "export cannot write the format of "
                                 + file
                                 + "; name a .jsonl, .csv or .tsv file, or give --format");
             }
             if (plain.endsWith(".csv")) {
-                return Form.CSV;
+                return OutputFormat.CSV;
             }
-            return plain.endsWith(".tsv") ? Form.TSV : Form.JSONL;
+            return plain.endsWith(".tsv") ? OutputFormat.TSV : OutputFormat.JSONL;
         }
         return switch (name.toLowerCase(Locale.ROOT)) {
-            case "jsonl" -> Form.JSONL;
-            case "csv" -> Form.CSV;
-            case "tsv" -> Form.TSV;
-            case "service" -> Form.SERVICE;
-            default -> throw wrong("--format is jsonl, csv, tsv or service, not " + name);
+            case "jsonl" -> OutputFormat.JSONL;
+            case "csv" -> OutputFormat.CSV;
+            case "tsv" -> OutputFormat.TSV;
+            case "service" -> OutputFormat.SERVICE;
+            default -> throw usageError("--format is jsonl, csv, tsv or service, not " + name);
         };
     }
 
-    private ParameterException wrong(String problem) {
+    private ParameterException usageError(String problem) {
         return new ParameterException(spec.commandLine(), problem);
     }
 }

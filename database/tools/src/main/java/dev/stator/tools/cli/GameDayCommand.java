@@ -79,12 +79,12 @@ final class GameDayCommand implements Callable<Integer> {
         List<Scenario> scenarios = scenarios();
         if (list.<Boolean>getValue()) {
             scenarios.forEach(
-                    scenario -> out.printf("%-14s%s%n", scenario.word(), scenario.story()));
+                    scenario -> out.printf("%-14s%s%n", scenario.label(), scenario.description()));
             return ToolsCommand.OK;
         }
         int holdSeconds = hold.getValue();
         if (holdSeconds < 1 || holdSeconds > HOLD_SECONDS_MAX) {
-            throw wrong("--hold is from 1 to " + HOLD_SECONDS_MAX);
+            throw usageError("--hold is from 1 to " + HOLD_SECONDS_MAX);
         }
         Path file = report.getValue();
         checkWritable(file);
@@ -98,7 +98,7 @@ final class GameDayCommand implements Callable<Integer> {
                 HtmlReport.of(
                         new GameDayResult(scenarios, List.of(), "The cluster has not started.")));
         GameDayResult result =
-                GameDay.run(new GameDayPlan(program, used, scenarios, holdSeconds), audience(file));
+                GameDay.run(new GameDayPlan(program, used, scenarios, holdSeconds), listener(file));
         out.println(result.verdict() + "; the report is " + file);
         if (!result.isMet()) {
             return ToolsCommand.FAILED;
@@ -107,11 +107,11 @@ final class GameDayCommand implements Callable<Integer> {
         return ToolsCommand.OK;
     }
 
-    private GameDay.Audience audience(Path file) {
+    private GameDay.Listener listener(Path file) {
         long begunNanos = System.nanoTime();
-        return new GameDay.Audience() {
+        return new GameDay.Listener() {
             @Override
-            public void tell(String line) {
+            public void log(String line) {
                 out.printf("%7.1f s  %s%n", (System.nanoTime() - begunNanos) / 1e9, line);
             }
 
@@ -125,7 +125,7 @@ final class GameDayCommand implements Callable<Integer> {
     private List<Scenario> scenarios() {
         Map<String, Scenario> known = new LinkedHashMap<>();
         for (Scenario scenario : Scenario.values()) {
-            known.put(scenario.word(), scenario);
+            known.put(scenario.label(), scenario);
         }
         List<String> words = names.getValue();
         if (words == null) {
@@ -133,16 +133,16 @@ final class GameDayCommand implements Callable<Integer> {
         }
         for (String word : words) {
             if (!known.containsKey(word)) {
-                throw wrong(
+                throw usageError(
                         "there is no scenario '%s' (%s)"
                                 .formatted(
                                         word,
-                                        Misspelling.meant(word, known.keySet())
+                                        Misspelling.nearest(word, known.keySet())
                                                 .map(meant -> "did you mean '" + meant + "'?")
                                                 .orElse("--list names them")));
             }
             if (words.indexOf(word) != words.lastIndexOf(word)) {
-                throw wrong("the scenario '%s' is named twice".formatted(word));
+                throw usageError("the scenario '%s' is named twice".formatted(word));
             }
         }
         return words.stream().map(known::get).toList();
@@ -151,14 +151,14 @@ final class GameDayCommand implements Callable<Integer> {
     private void checkWritable(Path file) {
         Path parent = file.toAbsolutePath().getParent();
         if (Files.isDirectory(file) || parent == null) {
-            throw wrong("--report names a directory: " + file);
+            throw usageError("--report names a directory: " + file);
         }
         if (!Files.isDirectory(parent) || !Files.isWritable(Files.exists(file) ? file : parent)) {
-            throw wrong("--report cannot be written: " + file);
+            throw usageError("--report cannot be written: " + file);
         }
     }
 
-    private ParameterException wrong(String problem) {
+    private ParameterException usageError(String problem) {
         return new ParameterException(spec.commandLine(), problem);
     }
 }

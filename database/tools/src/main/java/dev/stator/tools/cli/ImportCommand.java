@@ -4,7 +4,7 @@ import static dev.stator.tools.cli.Flags.flag;
 import static dev.stator.tools.cli.Flags.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.CsvOptions.Rules;
 import dev.stator.interchange.files.Format;
@@ -12,8 +12,8 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.ScalarType;
 import dev.stator.tools.transfer.Import;
+import dev.stator.tools.transfer.ImportExportException;
 import dev.stator.tools.transfer.ImportPlan;
-import dev.stator.tools.transfer.TransferException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
@@ -182,10 +182,10 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, TransferException {
+    public Integer call() throws IOException, InterruptedException, ImportExportException {
         ImportPlan plan = plan();
         Import.Result result;
-        try (TransferLine line = new TransferLine(err, "import into " + plan.table())) {
+        try (ProgressBar line = new ProgressBar(err, "import into " + plan.table())) {
             result = new Import(plan, line).run();
         }
         out.println(summary(result, plan));
@@ -196,7 +196,7 @@ final class ImportCommand implements Callable<Integer> {
 
     private static String summary(Import.Result result, ImportPlan plan) {
         StringBuilder line = new StringBuilder();
-        line.append(Shown.counted(result.records(), "row")).append(": ");
+        line.append(DisplayText.counted(result.records(), "row")).append(": ");
         line.append(count(result.stored())).append(" in ").append(plan.table()).append(", ");
         if (result.replaced() > 0) {
             line.append(result.knowsAllKeys() ? "" : "at least ").append(count(result.replaced()));
@@ -206,7 +206,7 @@ final class ImportCommand implements Callable<Integer> {
             line.append(count(result.deletes())).append(" deleted, ");
         }
         line.append(count(result.bad())).append(" bad; ");
-        line.append(Shown.counted(result.writeUnits(), "write unit"));
+        line.append(DisplayText.counted(result.writeUnits(), "write unit"));
         if (result.replaced() > 0) {
             line.append(
                     "; to keep replaced rows, create a table with a --key and --sort-key that distinguish them");
@@ -226,31 +226,31 @@ final class ImportCommand implements Callable<Integer> {
     private ImportPlan plan() {
         Double units = rate.getValue();
         if (units != null && units <= 0) {
-            throw wrong("--rate must be positive");
+            throw usageError("--rate must be positive");
         }
-        int lanes = connections.getValue();
-        if (lanes <= 0) {
-            throw wrong("--connections must be positive");
+        int writers = connections.getValue();
+        if (writers <= 0) {
+            throw usageError("--connections must be positive");
         }
         String name = table.getValue();
         List<Path> paths = files.getValue();
-        Path noted = state.getValue();
+        Path givenState = state.getValue();
         boolean creates = create.getValue();
         if (creates && key.getValue() != null) {
-            throw wrong("give --create or --key, not both");
+            throw usageError("give --create or --key, not both");
         }
         return new ImportPlan(
                 paths,
                 name,
                 newKey(),
                 creates,
-                reading(),
+                readOptions(),
                 new ImportPlan.Destination(
-                        server.endpoint(), server.credentials(), server.authorities(), lanes),
-                new ImportPlan.Course(
+                        server.endpoint(), server.credentials(), server.caBundle(), writers),
+                new ImportPlan.RunOptions(
                         units == null ? Double.POSITIVE_INFINITY : units,
-                        noted == null ? stateFile(name, paths) : noted,
-                        creates && noted != null,
+                        givenState == null ? stateFile(name, paths) : givenState,
+                        creates && givenState != null,
                         restart.getValue(),
                         badRows.getValue()));
     }
@@ -273,7 +273,7 @@ final class ImportCommand implements Callable<Integer> {
         String sort = sortKey.getValue();
         if (partition == null) {
             if (sort != null) {
-                throw wrong("--sort-key goes with --key");
+                throw usageError("--sort-key goes with --key");
             }
             return null;
         }
@@ -289,20 +289,20 @@ final class ImportCommand implements Callable<Integer> {
             case "S" -> new KeyAttribute(text.substring(0, colon), ScalarType.S);
             case "N" -> new KeyAttribute(text.substring(0, colon), ScalarType.N);
             case "B" -> new KeyAttribute(text.substring(0, colon), ScalarType.B);
-            default -> throw wrong("the type of a key is S, N or B, not as in " + text);
+            default -> throw usageError("the type of a key is S, N or B, not as in " + text);
         };
     }
 
-    private ImportPlan.Reading reading() {
+    private ImportPlan.ReadOptions readOptions() {
         Map<String, CellType> given = new HashMap<>();
         for (String each : all(types)) {
             int colon = each.lastIndexOf(':');
             CellType type =
                     CellType.of(each.substring(colon + 1))
-                            .orElseThrow(() -> wrong("--types takes NAME:TYPE, not " + each));
+                            .orElseThrow(() -> usageError("--types takes NAME:TYPE, not " + each));
             given.put(each.substring(0, Math.max(0, colon)), type);
         }
-        return new ImportPlan.Reading(
+        return new ImportPlan.ReadOptions(
                 givenFormat(),
                 givenEncoding(),
                 givenSeparator(),
@@ -316,7 +316,7 @@ final class ImportCommand implements Callable<Integer> {
         boolean isStrict = strict.getValue();
         boolean hasNoQuotes = noQuotes.getValue();
         if (isStrict && hasNoQuotes) {
-            throw wrong("give --strict or --no-quotes, not both");
+            throw usageError("give --strict or --no-quotes, not both");
         }
         return isStrict ? Rules.STRICT : hasNoQuotes ? Rules.NO_QUOTES : Rules.LENIENT;
     }
@@ -336,7 +336,7 @@ final class ImportCommand implements Callable<Integer> {
             case "json" -> Format.JSON;
             case "ion" -> Format.ION;
             case "csv", "tsv" -> Format.CSV;
-            default -> throw wrong("--format is jsonl, json, ion, csv or tsv, not " + name);
+            default -> throw usageError("--format is jsonl, json, ion, csv or tsv, not " + name);
         };
     }
 
@@ -345,7 +345,7 @@ final class ImportCommand implements Callable<Integer> {
         try {
             return name == null ? null : Charset.forName(name);
         } catch (IllegalCharsetNameException | UnsupportedCharsetException e) {
-            throw wrong("there is no encoding " + name);
+            throw usageError("there is no encoding " + name);
         }
     }
 
@@ -362,12 +362,12 @@ final class ImportCommand implements Callable<Integer> {
             return '\t';
         }
         if (text.length() != 1 || "\"\r\n".contains(text)) {
-            throw wrong("--separator is one character, but no quote or line end, or 'tab'");
+            throw usageError("--separator is one character, but no quote or line end, or 'tab'");
         }
         return text.charAt(0);
     }
 
-    private ParameterException wrong(String problem) {
+    private ParameterException usageError(String problem) {
         return new ParameterException(spec.commandLine(), problem);
     }
 }

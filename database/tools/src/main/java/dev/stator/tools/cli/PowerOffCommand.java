@@ -107,8 +107,8 @@ final class PowerOffCommand implements Callable<Integer> {
                 result.nodesCut(),
                 result.calls(),
                 result.undecided(),
-                result.finding().orElse("all is right"));
-        if (result.finding().isPresent()) {
+                result.violation().orElse("all is right"));
+        if (result.violation().isPresent()) {
             return ToolsCommand.FAILED;
         }
         directory.deleteIfTemporary(used);

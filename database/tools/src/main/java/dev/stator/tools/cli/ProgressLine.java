@@ -1,12 +1,12 @@
 package dev.stator.tools.cli;
 
-import dev.stator.tools.load.Progress;
+import dev.stator.tools.load.BenchProgress;
 import java.io.Console;
 import java.io.PrintStream;
 import java.util.Locale;
 
 /** One line that is written again and again where there is a terminal; else one line each time. */
-final class ProgressLine implements Progress {
+final class ProgressLine implements BenchProgress {
     private static final int WIDTH = 79;
 
     private final PrintStream out;
@@ -24,8 +24,8 @@ final class ProgressLine implements Progress {
     }
 
     @Override
-    public void now(String doing, double answersPerSecond) {
-        String line = String.format(Locale.ROOT, "%s: %.0f requests/s", doing, answersPerSecond);
+    public void update(String activity, double answersPerSecond) {
+        String line = String.format(Locale.ROOT, "%s: %.0f requests/s", activity, answersPerSecond);
         if (terminal) {
             out.printf("\r%-" + WIDTH + "s", line);
         } else {

@@ -7,9 +7,9 @@ import dev.stator.model.admin.JobCall.EntryState;
 import dev.stator.model.admin.JobCall.PlanEntry;
 import dev.stator.model.admin.JobCall.RestoreSource;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.report.ClusterPlan;
+import dev.stator.tools.report.ClusterRestorePlan;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -103,21 +103,22 @@ final class RestoreClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         RestoreSource source = source();
-        try (ClientLoop loop = new ClientLoop(server.authorities());
-                WaitingClient client =
-                        new WaitingClient(loop, server.directEndpoint(), server.credentials())) {
-            return run(new ClusterRestoreRun(new AdminClient(client), source, this::say));
+        try (ClientLoop loop = new ClientLoop(server.caBundle());
+                BlockingClient client =
+                        new BlockingClient(loop, server.directEndpoint(), server.credentials())) {
+            return run(new ClusterRestoreRun(new AdminClient(client), source, this::log));
         }
     }
 
     private RestoreSource source() {
-        String place = from.getValue();
+        String location = from.getValue();
         List<String> names = tables.getValue();
         try {
             // A relative path is meant from here, and not from where the node was started.
-            boolean isPath = !place.isBlank() && !place.contains("://") && !place.startsWith("s3:");
+            boolean isPath =
+                    !location.isBlank() && !location.contains("://") && !location.startsWith("s3:");
             return new RestoreSource(
-                    isPath ? Path.of(place).toAbsolutePath().toString() : place,
+                    isPath ? Path.of(location).toAbsolutePath().toString() : location,
                     given(cluster),
                     given(epoch),
                     given(time).map(RestoreTime::seconds),
@@ -137,7 +138,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
     }
 
     /** The standard output is the JSON's alone, if that is asked for. */
-    private void say(String line) {
+    private void log(String line) {
         if (isSet(json)) {
             spec.commandLine().getErr().println(line);
         } else {
@@ -147,15 +148,16 @@ final class RestoreClusterCommand implements Callable<Integer> {
     }
 
     private int run(ClusterRestoreRun run) throws IOException, InterruptedException {
-        ClusterPlan plan = run.plan();
-        boolean isMomentGiven = given(time).isPresent();
-        say(plan.forPeople(isMomentGiven));
-        say("");
-        List<PlanEntry> promised = plan.entries().stream().filter(PlanEntry::isRestorable).toList();
-        if (promised.isEmpty()) {
+        ClusterRestorePlan plan = run.plan();
+        boolean isTimeGiven = given(time).isPresent();
+        log(plan.asText(isTimeGiven));
+        log("");
+        List<PlanEntry> restorable =
+                plan.entries().stream().filter(PlanEntry::isRestorable).toList();
+        if (restorable.isEmpty()) {
             return end(plan, "Nothing can be restored to this point in time.", ToolsCommand.FAILED);
         }
-        if (plan.losesMore(isMomentGiven) && !isSet(acceptLoss)) {
+        if (plan.losesMore(isTimeGiven) && !isSet(acceptLoss)) {
             return end(
                     plan,
                     "Nothing was changed, because of the loss or damage above. Choose with --to or --table, or add --accept-loss.",
@@ -165,16 +167,16 @@ final class RestoreClusterCommand implements Callable<Integer> {
             return end(
                     plan,
                     "Nothing was changed. Without --dry-run, this restores "
-                            + count(promised)
+                            + count(restorable)
                             + ".",
                     ToolsCommand.OK);
         }
-        say(
+        log(
                 "Restoring "
-                        + count(promised)
+                        + count(restorable)
                         + ". After an interruption, run the same command again.");
-        ClusterPlan last = run.restore(plan);
-        Set<String> keys = promised.stream().map(PlanEntry::key).collect(Collectors.toSet());
+        ClusterRestorePlan last = run.restore(plan);
+        Set<String> keys = restorable.stream().map(PlanEntry::key).collect(Collectors.toSet());
         List<PlanEntry> done =
                 last.entries().stream()
                         .filter(entry ->
@@ -183,20 +185,20 @@ final class RestoreClusterCommand implements Callable<Integer> {
         String restored =
                 "Restored %s, as of %s.".formatted(count(done), plan.summary().restoreTime());
         if (!done.isEmpty()) {
-            say(
+            log(
                     "Before you let clients in, create the triggers again, and the rest of what the plan calls lost.");
         }
-        return done.size() == promised.size()
+        return done.size() == restorable.size()
                 ? end(last, restored, ToolsCommand.OK)
                 : end(
                         last,
                         "%s %d failed; run the command again to see what is left."
-                                .formatted(restored, promised.size() - done.size()),
+                                .formatted(restored, restorable.size() - done.size()),
                         ToolsCommand.FAILED);
     }
 
-    private int end(ClusterPlan plan, String verdict, int exitCode) {
-        say(verdict);
+    private int end(ClusterRestorePlan plan, String verdict, int exitCode) {
+        log(verdict);
         if (isSet(json)) {
             out.println(plan.asJson());
         }

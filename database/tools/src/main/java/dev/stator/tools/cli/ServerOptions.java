@@ -106,12 +106,13 @@ final class ServerOptions {
             throw new ParameterException(
                     spec.commandLine(), "--endpoint takes 1 to " + ENDPOINTS_MAX + " URLs");
         }
-        UnaryOperator<Endpoint> way = usesProxy ? this::behindProxy : UnaryOperator.identity();
+        UnaryOperator<Endpoint> route = usesProxy ? this::behindProxy : UnaryOperator.identity();
         return urls.stream()
                 .distinct()
                 .map(this::parse)
                 .map(each ->
-                        new CanaryPlan.Target(way.apply(each), way.apply(parse(each.streamsUrl()))))
+                        new CanaryPlan.Target(
+                                route.apply(each), route.apply(parse(each.streamsUrl()))))
                 .toList();
     }
 
@@ -149,8 +150,8 @@ final class ServerOptions {
         return signing.credentials();
     }
 
-    @Nullable Path authorities() {
-        return signing.authorities();
+    @Nullable Path caBundle() {
+        return signing.caBundle();
     }
 
     private Optional<String> variable(String name) {

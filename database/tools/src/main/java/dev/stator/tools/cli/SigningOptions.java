@@ -2,8 +2,8 @@ package dev.stator.tools.cli;
 
 import dev.stator.interchange.command.CommandHelp;
 import dev.stator.tools.client.AccessKey;
+import dev.stator.tools.client.AwsProfile;
 import dev.stator.tools.client.Credentials;
-import dev.stator.tools.client.Profile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class SigningOptions {
                     String.class,
                     "NAME",
                     "The region to sign for. Default: AWS_REGION, AWS_DEFAULT_REGION, that of the profile, else us-east-1.");
-    private final OptionSpec authorities =
+    private final OptionSpec caBundle =
             connectionFlag(
                     "--ca-bundle",
                     Path.class,
@@ -57,7 +57,7 @@ final class SigningOptions {
     }
 
     void addTo(CommandSpec command) {
-        command.addOption(profile).addOption(region).addOption(authorities);
+        command.addOption(profile).addOption(region).addOption(caBundle);
     }
 
     /** Returns the credentials of a key that flags have given. */
@@ -78,18 +78,18 @@ final class SigningOptions {
                             environment.getOrDefault(
                                     "AWS_SECRET_ACCESS_KEY", AccessKey.ANY.secret()),
                             variable("AWS_SESSION_TOKEN").orElse(""));
-            String remark =
+            String hint =
                     key.sessionToken().isEmpty()
                             ? ""
                             : "credentials from variables cannot be renewed; those of a --profile can";
-            return new Credentials(key, remark, region().orElse(DEFAULT_REGION), SERVICE);
+            return new Credentials(key, hint, region().orElse(DEFAULT_REGION), SERVICE);
         }
         String name =
                 Optional.ofNullable(named)
                         .or(() -> variable("AWS_PROFILE"))
                         .or(() -> variable("AWS_DEFAULT_PROFILE"))
-                        .orElse(Profile.DEFAULT);
-        Profile source = new Profile(name, environment);
+                        .orElse(AwsProfile.DEFAULT);
+        AwsProfile source = new AwsProfile(name, environment);
         try {
             return new Credentials(
                     source, region().orElse(source.region().orElse(DEFAULT_REGION)), SERVICE);
@@ -114,8 +114,8 @@ final class SigningOptions {
         }
     }
 
-    @Nullable Path authorities() {
-        Path given = authorities.getValue();
+    @Nullable Path caBundle() {
+        Path given = caBundle.getValue();
         return given != null ? given : variable("AWS_CA_BUNDLE").map(Path::of).orElse(null);
     }
 

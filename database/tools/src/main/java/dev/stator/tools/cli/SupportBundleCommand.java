@@ -1,11 +1,11 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.support.Bundle;
-import dev.stator.tools.support.Collector;
+import dev.stator.tools.support.BundleCollector;
+import dev.stator.tools.support.SupportBundle;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -96,14 +96,15 @@ final class SupportBundleCommand implements Callable<Integer> {
         Path file = Objects.requireNonNullElse(output.<Path>getValue(), Path.of(usual));
         List<String> missing;
         boolean isAnswered;
-        try (ClientLoop loop = new ClientLoop(server.authorities());
-                Bundle bundle = new Bundle(create(file), now)) {
+        try (ClientLoop loop = new ClientLoop(server.caBundle());
+                SupportBundle bundle = new SupportBundle(create(file), now)) {
             bundle.add("tool.txt", versions());
-            List<Supplier<WaitingClient>> clients = new ArrayList<>();
+            List<Supplier<BlockingClient>> clients = new ArrayList<>();
             // The collector's deadline comes first.
             endpoints.forEach(each ->
-                    clients.add(() -> new WaitingClient(loop, each, credentials, seconds + 1)));
-            isAnswered = new Collector(clients, bundle, Duration.ofSeconds(seconds)).collect();
+                    clients.add(() -> new BlockingClient(loop, each, credentials, seconds + 1)));
+            isAnswered =
+                    new BundleCollector(clients, bundle, Duration.ofSeconds(seconds)).collect();
             missing = bundle.missing();
         }
         out.println("wrote " + file + (missing.isEmpty() ? "" : ". It lacks:"));

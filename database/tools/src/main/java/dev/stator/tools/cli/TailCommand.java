@@ -1,8 +1,8 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.transfer.ImportExportException;
 import dev.stator.tools.transfer.Tail;
 import dev.stator.tools.transfer.TailPlan;
-import dev.stator.tools.transfer.TransferException;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -62,7 +62,7 @@ final class TailCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException, TransferException {
+    public Integer call() throws InterruptedException, ImportExportException {
         new Tail(
                         new TailPlan(
                                 table.getValue(),
@@ -70,7 +70,7 @@ final class TailCommand implements Callable<Integer> {
                                 server.endpoint(),
                                 server.streamsEndpoint(streams.getValue()),
                                 server.credentials(),
-                                server.authorities()),
+                                server.caBundle()),
                         out,
                         err::println)
                 .run();

@@ -1,11 +1,11 @@
 package dev.stator.tools.cli;
 
-import dev.stator.interchange.TypedText;
+import dev.stator.interchange.UserInput;
 import dev.stator.interchange.command.CommandHelp;
 import dev.stator.interchange.command.CommandList;
 import dev.stator.model.validation.Misspelling;
 import dev.stator.tools.load.BenchException;
-import dev.stator.tools.transfer.TransferException;
+import dev.stator.tools.transfer.ImportExportException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -86,7 +86,7 @@ public final class ToolsCommand {
                         .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
                         .registerConverter(
                                 Path.class,
-                                text -> TypedText.path(text, TypeConversionException::new))
+                                text -> UserInput.path(text, TypeConversionException::new))
                         .setParameterExceptionHandler(this::wrongUsage)
                         .setExecutionStrategy(this::run)
                         .setExecutionExceptionHandler(this::failed);
@@ -146,7 +146,7 @@ public final class ToolsCommand {
         CommandSpec spec = e.getCommandLine().getCommandSpec();
         Set<String> known =
                 word.startsWith("-") ? spec.optionsMap().keySet() : spec.subcommands().keySet();
-        return Misspelling.meant(word, known)
+        return Misspelling.nearest(word, known)
                 .map(meant -> " (did you mean '" + meant + "'?)")
                 .orElse("");
     }
@@ -154,7 +154,7 @@ public final class ToolsCommand {
     private int failed(Exception e, CommandLine command, ParseResult parsed) {
         boolean expected =
                 e instanceof BenchException
-                        || e instanceof TransferException
+                        || e instanceof ImportExportException
                         || e instanceof IOException;
         if (!expected) {
             e.printStackTrace(err);

@@ -1,24 +1,24 @@
 package dev.stator.tools.cli;
 
 import dev.stator.interchange.canary.Connection;
+import dev.stator.model.admin.MonitorCall.DescribeAvailability;
 import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
-import dev.stator.model.admin.WatchCall.DescribeAvailability;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
 import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.canary.CanaryRun;
 import dev.stator.tools.canary.EndpointTally;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.Health;
-import dev.stator.tools.upgrade.Advice;
-import dev.stator.tools.upgrade.Advice.Verdict;
 import dev.stator.tools.upgrade.Baseline;
-import dev.stator.tools.upgrade.Reading;
+import dev.stator.tools.upgrade.StatsSample;
+import dev.stator.tools.upgrade.UpgradeResult;
+import dev.stator.tools.upgrade.UpgradeResult.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class UpgradeCheck implements AutoCloseable {
     private static final Duration WINDOW_MAX = Duration.ofMinutes(2);
 
     private final CanaryPlan plan;
-    private final Settings settings;
+    private final CheckOptions settings;
     private final ClientLoop loop;
     private final CanaryRun canary;
 
@@ -52,7 +52,7 @@ final class UpgradeCheck implements AutoCloseable {
      * @param stateDirectory has the file of each cluster, where none is named
      * @param accepts whether the present figures become the baseline, whatever they are
      */
-    record Settings(
+    record CheckOptions(
             Optional<Path> stateFile, Path stateDirectory, double latencyFactor, boolean accepts) {}
 
     /** The check cannot go on, and a later one may. */
@@ -65,29 +65,29 @@ final class UpgradeCheck implements AutoCloseable {
         }
     }
 
-    private interface Inquiry<T> {
+    private interface AdminQuery<T> {
         T of(AdminClient client) throws IOException, InterruptedException;
     }
 
-    UpgradeCheck(CanaryPlan plan, Settings settings, Consumer<String> warnings) {
+    UpgradeCheck(CanaryPlan plan, CheckOptions settings, Consumer<String> warnings) {
         this.plan = plan;
         this.settings = settings;
-        loop = new ClientLoop(plan.authorities());
+        loop = new ClientLoop(plan.caBundle());
         canary = new CanaryRun(plan, _ -> {}, warnings); // Failures become reasons.
     }
 
     /**
      * @throws IOException if a later check would fail too: the key is refused, or the state's file
      */
-    Advice run() throws IOException, InterruptedException {
+    UpgradeResult run() throws IOException, InterruptedException {
         try {
             return check();
         } catch (NotYetException e) {
-            return Advice.waitFor(e.reasons);
+            return UpgradeResult.waitFor(e.reasons);
         }
     }
 
-    private Advice check() throws IOException, InterruptedException, NotYetException {
+    private UpgradeResult check() throws IOException, InterruptedException, NotYetException {
         List<String> notes = new ArrayList<>();
         Endpoint first = plan.targets().getFirst().tables();
         requireHealth(first, _ -> {});
@@ -96,9 +96,9 @@ final class UpgradeCheck implements AutoCloseable {
         Path file = settings.stateFile().orElseGet(() -> fileOf(nodes));
         Baseline stored = Baseline.read(file, Instant.now());
         Baseline baseline = settings.accepts() ? Baseline.none() : stored;
-        Reading reading = new Reading();
-        readNodes(reading, baseline);
-        List<String> failures = runCanary(reading);
+        StatsSample sample = new StatsSample();
+        readNodes(sample, baseline);
+        List<String> failures = runCanary(sample);
         if (canary.isStopping()) {
             throw new NotYetException(List.of("the check was stopped"));
         }
@@ -115,14 +115,16 @@ final class UpgradeCheck implements AutoCloseable {
                         ? "compared with the check of %s in %s"
                                 .formatted(baseline.at().truncatedTo(ChronoUnit.SECONDS), file)
                         : "there is no earlier check in " + file + " to compare latency with");
-        noteGaps(health, nodes, reading, notes);
-        List<String> rises =
-                settings.accepts() ? List.of() : baseline.rises(reading, settings.latencyFactor());
-        Advice advice = Advice.of(failures, rises, notes, reading);
-        if (advice.verdict() == Verdict.GO) {
-            baseline.with(reading, Instant.now()).write(file);
+        noteGaps(health, nodes, sample, notes);
+        List<String> regressions =
+                settings.accepts()
+                        ? List.of()
+                        : baseline.regressions(sample, settings.latencyFactor());
+        UpgradeResult result = UpgradeResult.of(failures, regressions, notes, sample);
+        if (result.verdict() == Verdict.GO) {
+            baseline.with(sample, Instant.now()).write(file);
         }
-        return advice;
+        return result;
     }
 
     /**
@@ -131,7 +133,7 @@ final class UpgradeCheck implements AutoCloseable {
     private Health requireHealth(Endpoint endpoint, Consumer<String> losses)
             throws IOException, InterruptedException, NotYetException {
         Health health = ask(endpoint, AdminClient::health);
-        health.setLossesAside().forEach(losses);
+        health.excludeLosses().forEach(losses);
         if (health.isUnhealthy()) {
             throw new NotYetException(health.problemLines());
         }
@@ -176,7 +178,7 @@ final class UpgradeCheck implements AutoCloseable {
         }
     }
 
-    private void readNodes(Reading reading, Baseline baseline)
+    private void readNodes(StatsSample sample, Baseline baseline)
             throws IOException, InterruptedException, NotYetException {
         long now = Instant.now().getEpochSecond();
         long from =
@@ -193,7 +195,7 @@ final class UpgradeCheck implements AutoCloseable {
                         0);
         for (CanaryPlan.Target target : plan.targets()) {
             try {
-                reading.addNodes(ask(target.tables(), client -> client.ask(request)).nodes());
+                sample.addNodes(ask(target.tables(), client -> client.ask(request)).nodes());
             } catch (UnsupportedCallException e) {
                 // A node of an earlier version does not measure.
             }
@@ -201,7 +203,7 @@ final class UpgradeCheck implements AutoCloseable {
     }
 
     /** Returns the problems of the canary. The first round warms both sides, and is not timed. */
-    private List<String> runCanary(Reading reading) throws InterruptedException {
+    private List<String> runCanary(StatsSample sample) throws InterruptedException {
         try {
             canary.prepare();
         } catch (IOException e) {
@@ -209,7 +211,7 @@ final class UpgradeCheck implements AutoCloseable {
         }
         List<EndpointTally> all = new ArrayList<>(canary.measure(1, Duration.ZERO, ROUNDS_LIMIT));
         List<EndpointTally> timed = canary.measure(ROUNDS, Duration.ZERO, ROUNDS_LIMIT);
-        timed.forEach(reading::addCanary);
+        timed.forEach(sample::addCanary);
         all.addAll(timed);
         List<String> problems = new ArrayList<>();
         for (EndpointTally tally : all) {
@@ -232,7 +234,7 @@ final class UpgradeCheck implements AutoCloseable {
     }
 
     private void noteGaps(
-            Health health, List<ListedNode> nodes, Reading reading, List<String> notes) {
+            Health health, List<ListedNode> nodes, StatsSample sample, List<String> notes) {
         if (!health.isHealthy()) {
             notes.add(
                     "below feature level 9 not every replica can be checked: stator_replicas_stopped"
@@ -243,7 +245,7 @@ final class UpgradeCheck implements AutoCloseable {
                         .filter(node -> node.roles().contains("router"))
                         .map(ListedNode::name)
                         .toList();
-        List<String> unmeasured = routers.stream().filter(name -> !reading.hasNode(name)).toList();
+        List<String> unmeasured = routers.stream().filter(name -> !sample.hasNode(name)).toList();
         if (!unmeasured.isEmpty()) {
             notes.add(
                     "no figures of clients' requests from %s: an earlier version, or not among the endpoints"
@@ -264,16 +266,16 @@ final class UpgradeCheck implements AutoCloseable {
                 .resolve("upgrade-check-%08x.json".formatted(names.hashCode()));
     }
 
-    private <T> T ask(Endpoint endpoint, Inquiry<T> inquiry)
+    private <T> T ask(Endpoint endpoint, AdminQuery<T> query)
             throws IOException, InterruptedException, NotYetException {
-        return ask(endpoint, plan.credentials(), inquiry);
+        return ask(endpoint, plan.credentials(), query);
     }
 
-    private <T> T ask(Endpoint endpoint, Credentials key, Inquiry<T> inquiry)
+    private <T> T ask(Endpoint endpoint, Credentials key, AdminQuery<T> query)
             throws IOException, InterruptedException, NotYetException {
-        try (WaitingClient client =
-                new WaitingClient(loop, endpoint, key, 3 * Connection.TIMEOUT_SECONDS)) {
-            return inquiry.of(new AdminClient(client));
+        try (BlockingClient client =
+                new BlockingClient(loop, endpoint, key, 3 * Connection.TIMEOUT_SECONDS)) {
+            return query.of(new AdminClient(client));
         } catch (RefusedCallException e) {
             throw e;
         } catch (IOException e) {

@@ -1,7 +1,7 @@
 package dev.stator.tools.cli;
 
 import dev.stator.tools.canary.CanaryPlan;
-import dev.stator.tools.upgrade.Advice;
+import dev.stator.tools.upgrade.UpgradeResult;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -95,25 +95,25 @@ final class UpgradeCheckCommand implements Callable<Integer> {
                 new CanaryPlan(
                         server.targets(false),
                         server.credentials(),
-                        server.authorities(),
+                        server.caBundle(),
                         Optional.empty());
-        UpgradeCheck.Settings settings =
-                new UpgradeCheck.Settings(
+        UpgradeCheck.CheckOptions settings =
+                new UpgradeCheck.CheckOptions(
                         Optional.ofNullable(state.getValue()),
                         stateDirectory(),
                         latencyFactor,
                         accept.getValue());
         try (UpgradeCheck check =
                 new UpgradeCheck(plan, settings, spec.commandLine().getErr()::println)) {
-            Advice advice = check.run();
-            while (advice.verdict() != Advice.Verdict.GO
+            UpgradeResult result = check.run();
+            while (result.verdict() != UpgradeResult.Verdict.GO
                     && System.nanoTime() - deadlineNanos < 0
                     && !check.isStopping()) {
-                Thread.sleep(Question.WAIT_STEP_MILLIS);
-                advice = check.run();
+                Thread.sleep(AdminSubcommand.WAIT_STEP_MILLIS);
+                result = check.run();
             }
-            out.println(json.getValue() ? advice.asJson() : advice.forPeople());
-            return switch (advice.verdict()) {
+            out.println(json.getValue() ? result.asJson() : result.asText());
+            return switch (result.verdict()) {
                 case GO -> ToolsCommand.OK;
                 case WAIT -> ToolsCommand.FAILED;
                 case STOP -> STOP;

@@ -11,22 +11,23 @@ import org.jspecify.annotations.Nullable;
  * A connection with at most one request under way. Everything happens on its event loop's thread.
  *
  * <p>States: not connected, idle, waiting for an answer, closed. The owner hears once of each
- * request, by {@link Owner#answered} or {@link Owner#failed}, and once of the end.
+ * request, by {@link ConnectionListener#answered} or {@link ConnectionListener#failed}, and once of
+ * the end.
  */
 public final class ApiConnection extends ChannelInboundHandlerAdapter {
-    private final Owner owner;
-    private final Answer answer = new Answer();
+    private final ConnectionListener listener;
+    private final ResponseParser answer = new ResponseParser();
     private @Nullable ChannelHandlerContext context;
     private boolean waiting;
     private String refusal = "cannot connect";
 
     /** Who uses a connection. */
-    public interface Owner {
+    public interface ConnectionListener {
         /** It may send a request: it has just been connected, or has read an answer. */
         void idle(ApiConnection connection);
 
         /** The answer has come; it must be read before this returns, and nothing sent. */
-        void answered(ApiConnection connection, Answer answer);
+        void answered(ApiConnection connection, ResponseParser answer);
 
         /** The request under way will have no answer; {@link #closed} follows. */
         void failed(ApiConnection connection, String errorType);
@@ -35,8 +36,8 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
         void closed(ApiConnection connection);
     }
 
-    ApiConnection(Owner owner) {
-        this.owner = owner;
+    ApiConnection(ConnectionListener listener) {
+        this.listener = listener;
     }
 
     /** Notes why the connection does not come about. */
@@ -77,7 +78,7 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
-        owner.idle(this);
+        listener.idle(this);
     }
 
     @Override
@@ -85,7 +86,7 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
         ByteBuf read = (ByteBuf) message;
         try {
             int length = read.readableBytes();
-            read.readBytes(answer.reserve(length), answer.room(), length);
+            read.readBytes(answer.reserve(length), answer.writeIndex(), length);
             if (!waiting) {
                 throw new MalformedAnswerException("an answer to nothing");
             }
@@ -102,19 +103,19 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
     private void complete() {
         waiting = false;
         boolean last = answer.isLastOfConnection();
-        owner.answered(this, answer);
+        listener.answered(this, answer);
         answer.clear();
         if (last) {
             close();
         } else {
-            owner.idle(this);
+            listener.idle(this);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         fail("ConnectionClosed");
-        owner.closed(this);
+        listener.closed(this);
     }
 
     @Override
@@ -129,7 +130,7 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
     private void fail(String errorType) {
         if (waiting) {
             waiting = false;
-            owner.failed(this, errorType);
+            listener.failed(this, errorType);
         }
     }
 }

@@ -26,7 +26,7 @@ public final class ClientLoop implements AutoCloseable {
 
     private final EventLoopGroup group;
     private final Bootstrap bootstrap;
-    private final @Nullable Path authorities;
+    private final @Nullable Path caBundle;
 
     /** Made by the loop's thread when it first meets an endpoint that is encrypted. */
     private @Nullable SslContext tls;
@@ -36,10 +36,10 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     /**
-     * @param authorities whose certificates are trusted, in PEM; null for those that Java trusts
+     * @param caBundle whose certificates are trusted, in PEM; null for those that Java trusts
      */
-    public ClientLoop(@Nullable Path authorities) {
-        this.authorities = authorities;
+    public ClientLoop(@Nullable Path caBundle) {
+        this.caBundle = caBundle;
         SocketTransport transport = SocketTransport.best();
         group =
                 new MultiThreadIoEventLoopGroup(
@@ -62,28 +62,31 @@ public final class ClientLoop implements AutoCloseable {
      *
      * @param address as {@link Endpoint#address} gives it
      */
-    public void connect(Endpoint endpoint, InetSocketAddress address, ApiConnection.Owner owner) {
-        ApiConnection connection = new ApiConnection(owner);
+    public void connect(
+            Endpoint endpoint,
+            InetSocketAddress address,
+            ApiConnection.ConnectionListener listener) {
+        ApiConnection connection = new ApiConnection(listener);
         bootstrap
                 .clone()
                 .handler(
                         new ChannelInitializer<SocketChannel>() {
                             @Override
                             protected void initChannel(SocketChannel channel) throws SSLException {
-                                addWayTo(endpoint, channel, connection);
+                                addProxyAndTls(endpoint, channel, connection);
                                 channel.pipeline().addLast(connection);
                             }
                         })
                 .connect(address)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
-                        owner.closed(connection);
+                        listener.closed(connection);
                     }
                 });
     }
 
     /** Adds what lies between a connection and its socket. */
-    private void addWayTo(Endpoint endpoint, SocketChannel channel, ApiConnection connection)
+    private void addProxyAndTls(Endpoint endpoint, SocketChannel channel, ApiConnection connection)
             throws SSLException {
         Proxy proxy = endpoint.proxy();
         if (endpoint.isEncrypted()) {
@@ -107,9 +110,9 @@ public final class ClientLoop implements AutoCloseable {
         if (tls == null) {
             SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
             tls =
-                    authorities == null
+                    caBundle == null
                             ? builder.build()
-                            : builder.trustManager(authorities.toFile()).build();
+                            : builder.trustManager(caBundle.toFile()).build();
         }
         return tls;
     }

@@ -23,10 +23,10 @@ record CredentialProcess(String profile, String command) implements KeySource {
     private static final int TIMEOUT_SECONDS = 60;
 
     /** A key is read again this long before it expires, or after half of a shorter life. */
-    private static final Duration AHEAD = Duration.ofMinutes(5);
+    private static final Duration REFRESH_MARGIN = Duration.ofMinutes(5);
 
     @Override
-    public Reading read() throws IOException, InterruptedException {
+    public CachedKey read() throws IOException, InterruptedException {
         Map<String, AttributeValue> members;
         try {
             members =
@@ -44,10 +44,10 @@ record CredentialProcess(String profile, String command) implements KeySource {
         if (key.id().isEmpty() || key.secret().isEmpty()) {
             throw failure("printed no AccessKeyId or no SecretAccessKey");
         }
-        return new Reading(key, dueAt(text(members, "Expiration")));
+        return new CachedKey(key, refreshAt(text(members, "Expiration")));
     }
 
-    private Instant dueAt(String expiration) throws IOException {
+    private Instant refreshAt(String expiration) throws IOException {
         if (expiration.isEmpty()) {
             return Instant.MAX;
         }
@@ -55,9 +55,9 @@ record CredentialProcess(String profile, String command) implements KeySource {
         try {
             Duration life = Duration.between(now, OffsetDateTime.parse(expiration).toInstant());
             return now.plus(
-                    life.compareTo(AHEAD.multipliedBy(2)) < 0
+                    life.compareTo(REFRESH_MARGIN.multipliedBy(2)) < 0
                             ? life.dividedBy(2)
-                            : life.minus(AHEAD));
+                            : life.minus(REFRESH_MARGIN));
         } catch (DateTimeParseException e) {
             throw failure("printed an Expiration that is no time of RFC 3339");
         }

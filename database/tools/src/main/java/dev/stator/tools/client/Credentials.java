@@ -23,11 +23,11 @@ public final class Credentials {
     private final @Nullable KeySource source;
     private final String region;
     private final String service;
-    private final AtomicBoolean isReadingAhead = new AtomicBoolean();
-    private volatile KeySource.Reading present;
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
+    private volatile KeySource.CachedKey current;
 
     /** What a user should know when the key is refused; empty for nothing. */
-    private volatile String remark;
+    private volatile String hint;
 
     /** Credentials that hold until they are withdrawn. */
     public Credentials(String accessKeyId, String secret, String region, String service) {
@@ -37,12 +37,12 @@ public final class Credentials {
     /**
      * Credentials that cannot be read again.
      *
-     * @param remark is added to the error when a server refuses the key; empty for none
+     * @param hint is added to the error when a server refuses the key; empty for none
      */
-    public Credentials(AccessKey key, String remark, String region, String service) {
+    public Credentials(AccessKey key, String hint, String region, String service) {
         this.source = null;
-        this.present = new KeySource.Reading(key, Instant.MAX);
-        this.remark = remark;
+        this.current = new KeySource.CachedKey(key, Instant.MAX);
+        this.hint = hint;
         this.region = region;
         this.service = service;
     }
@@ -51,8 +51,8 @@ public final class Credentials {
     public Credentials(KeySource source, String region, String service)
             throws IOException, InterruptedException {
         this.source = source;
-        this.present = source.read();
-        this.remark = "";
+        this.current = source.read();
+        this.hint = "";
         this.region = region;
         this.service = service;
     }
@@ -66,23 +66,23 @@ public final class Credentials {
     }
 
     public AccessKey key() {
-        return present.key();
+        return current.key();
     }
 
     /**
      * Has another thread read the key again if it is due. An event loop may call this: it never
      * waits.
      */
-    void readAhead(Instant now) {
-        KeySource.Reading due = present;
-        if (!now.isBefore(due.dueAt()) && isReadingAhead.compareAndSet(false, true)) {
+    void refreshIfDue(Instant now) {
+        KeySource.CachedKey due = current;
+        if (!now.isBefore(due.refreshAt()) && isRefreshing.compareAndSet(false, true)) {
             Thread.startVirtualThread(() -> {
                 try {
                     renew(due.key());
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 } finally {
-                    isReadingAhead.set(false);
+                    isRefreshing.set(false);
                 }
             });
         }
@@ -102,8 +102,8 @@ public final class Credentials {
     }
 
     /** Returns what to add to the message of an error: nothing, or a remark in parentheses. */
-    public String remarkOn(String errorType) {
-        String text = remark;
+    public String hintFor(String errorType) {
+        String text = hint;
         return text.isEmpty() || !isRefusal(errorType) ? "" : " (" + text + ")";
     }
 
@@ -114,13 +114,14 @@ public final class Credentials {
     synchronized boolean renew(AccessKey outdated) throws InterruptedException {
         if (source != null && key().equals(outdated)) {
             try {
-                present = source.read();
-                remark = "";
+                current = source.read();
+                hint = "";
             } catch (IOException e) {
                 // The present key may still be valid, so the failure is told only once it is
                 // refused.
-                present = new KeySource.Reading(outdated, Instant.now().plusSeconds(RETRY_SECONDS));
-                remark = "no new credentials: " + e.getMessage();
+                current =
+                        new KeySource.CachedKey(outdated, Instant.now().plusSeconds(RETRY_SECONDS));
+                hint = "no new credentials: " + e.getMessage();
             }
         }
         return !key().equals(outdated);

@@ -1,7 +1,7 @@
 package dev.stator.tools.client;
 
 import dev.stator.interchange.Proxy;
-import dev.stator.interchange.TypedText;
+import dev.stator.interchange.UserInput;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -23,7 +23,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
     private static final int HTTPS_PORT = 443;
 
     /** The hosts of the service's tables: of a region, or of an account in it. */
-    private static final Pattern OF_SERVICE =
+    private static final Pattern AWS_HOST =
             Pattern.compile(
                     "(?:dynamodb|[0-9]{12}\\.ddb)(-fips)?\\.([a-z0-9-]+)\\.(amazonaws\\.com(?:\\.cn)?|api\\.aws)");
 
@@ -33,7 +33,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
             throw new IllegalArgumentException(
                     "not of the form http://HOST:PORT: "
                             + uri
-                            + TypedText.hostAdvice(uri.toString()));
+                            + UserInput.hostAdvice(uri.toString()));
         }
     }
 
@@ -54,7 +54,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
      * Returns the URL of the streams of its tables. The service has hosts of their own for them.
      */
     public String streamsUrl() {
-        Matcher host = OF_SERVICE.matcher(uri.getHost().toLowerCase(Locale.ROOT));
+        Matcher host = AWS_HOST.matcher(uri.getHost().toLowerCase(Locale.ROOT));
         if (!host.matches()) {
             return uri.toString();
         }

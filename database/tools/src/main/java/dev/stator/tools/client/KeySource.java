@@ -7,12 +7,12 @@ import java.time.Instant;
 @FunctionalInterface
 public interface KeySource {
     /** Reads the key. This may take as long as another program runs. */
-    Reading read() throws IOException, InterruptedException;
+    CachedKey read() throws IOException, InterruptedException;
 
     /**
      * A key as it was read.
      *
-     * @param dueAt when it is to be read again, even though no server has refused it
+     * @param refreshAt when it is to be read again, even though no server has refused it
      */
-    record Reading(AccessKey key, Instant dueAt) {}
+    record CachedKey(AccessKey key, Instant refreshAt) {}
 }

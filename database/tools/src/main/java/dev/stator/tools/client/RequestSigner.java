@@ -70,7 +70,7 @@ public final class RequestSigner {
      *     DynamoDBStreams_20120810.GetRecords
      */
     public void write(String operation, byte[] body, int bodyLength, ByteBuf target) {
-        turnSecond();
+        refresh();
         Head head = heads.computeIfAbsent(operation, this::head);
         byte[] signature =
                 Objects.requireNonNull(key)
@@ -80,11 +80,11 @@ public final class RequestSigner {
         target.writeBytes(END_OF_HEAD).writeBytes(body, 0, bodyLength);
     }
 
-    private void turnSecond() {
+    private void refresh() {
         long now = clock.millis() / 1000;
         AccessKey present = credentials.key();
         if (now != second || !present.equals(accessKey)) {
-            credentials.readAhead(clock.instant());
+            credentials.refreshIfDue(clock.instant());
             second = now;
             heads.clear();
             String today = date().substring(0, DAY_LENGTH);

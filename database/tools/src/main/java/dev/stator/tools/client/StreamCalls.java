@@ -39,7 +39,7 @@ public record StreamCalls<F extends Exception, E extends Exception>(
      *
      * @param nextIterator empty at the end of the shard
      */
-    public record Page(List<Json> records, String nextIterator) {}
+    public record RecordPage(List<Json> records, String nextIterator) {}
 
     public Description describe() throws F, E, InterruptedException {
         List<Shard> shards = new ArrayList<>();
@@ -85,9 +85,10 @@ public record StreamCalls<F extends Exception, E extends Exception>(
         return call("GetShardIterator", request).member("ShardIterator").text();
     }
 
-    public Page records(String iterator) throws F, E, InterruptedException {
+    public RecordPage records(String iterator) throws F, E, InterruptedException {
         Json page = call("GetRecords", Map.of("ShardIterator", iterator));
-        return new Page(page.member("Records").list(), page.member("NextShardIterator").text());
+        return new RecordPage(
+                page.member("Records").list(), page.member("NextShardIterator").text());
     }
 
     public static String sequenceNumber(Json record) {
@@ -103,6 +104,6 @@ public record StreamCalls<F extends Exception, E extends Exception>(
                         .map(member ->
                                 new Json.Member(member.getKey(), new Json.Text(member.getValue())))
                         .toList();
-        return caller.call(STREAMS + operation, new Json.Obj(members).written());
+        return caller.call(STREAMS + operation, new Json.Obj(members).serialize());
     }
 }

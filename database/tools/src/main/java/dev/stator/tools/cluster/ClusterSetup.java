@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 public record ClusterSetup(
         List<String> program,
         Path directory,
-        List<Place> founders,
+        List<NodeSpec> initialNodes,
         List<String> spareNames,
         List<String> settings,
         List<String> javaOptions) {
 
     /** Returns the names of all nodes, in the order of their numbers. */
     List<String> names() {
-        return Stream.concat(founders.stream().map(Place::name), spareNames.stream()).toList();
+        return Stream.concat(initialNodes.stream().map(NodeSpec::name), spareNames.stream())
+                .toList();
     }
 }

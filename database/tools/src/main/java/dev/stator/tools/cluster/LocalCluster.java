@@ -14,17 +14,17 @@ public final class LocalCluster implements AutoCloseable {
     private static final long PAUSE_MILLIS = 100;
 
     /** One look at the cluster. */
-    public interface Look {
+    public interface Probe {
         /** Returns what is not right yet; an IOException says that too. */
-        Optional<String> flaw() throws FindingException, IOException, InterruptedException;
+        Optional<String> problem() throws ViolationException, IOException, InterruptedException;
     }
 
-    private final CuttableNetwork network;
+    private final FaultProxy network;
     private final NodeProcesses nodes;
 
     /** Prepares the founders; none has power yet. */
     public LocalCluster(ClusterSetup setup) throws IOException {
-        network = new CuttableNetwork(setup.names().size());
+        network = new FaultProxy(setup.names().size());
         try {
             nodes = new NodeProcesses(setup, network);
         } catch (IOException e) {
@@ -38,7 +38,7 @@ public final class LocalCluster implements AutoCloseable {
         return nodes;
     }
 
-    public CuttableNetwork network() {
+    public FaultProxy network() {
         return network;
     }
 
@@ -48,8 +48,8 @@ public final class LocalCluster implements AutoCloseable {
      * @param silently whether the other nodes' connections to them stay open, as they do when a
      *     whole machine has no power
      */
-    public void cutPower(Collection<Node> chosen, boolean silently)
-            throws FindingException, IOException, InterruptedException {
+    public void cutPower(Collection<LocalNode> chosen, boolean silently)
+            throws ViolationException, IOException, InterruptedException {
         if (silently) {
             chosen.forEach(node -> network.isolate(node.number()));
         }
@@ -58,9 +58,9 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Ends all faults. */
-    public void bringBack() throws IOException, InterruptedException {
-        network.heal();
-        nodes.bringBack();
+    public void clearFaults() throws IOException, InterruptedException {
+        network.reconnectAll();
+        nodes.clearFaults();
     }
 
     /**
@@ -68,26 +68,28 @@ public final class LocalCluster implements AutoCloseable {
      *
      * @param otherwise begins the finding
      */
-    public void await(String otherwise, Look look)
-            throws FindingException, IOException, InterruptedException {
+    public void await(String otherwise, Probe probe)
+            throws ViolationException, IOException, InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RECOVERY_SECONDS_MAX);
-        for (Optional<String> flaw = flaw(look); flaw.isPresent(); flaw = flaw(look)) {
+        for (Optional<String> problem = problem(probe);
+                problem.isPresent();
+                problem = problem(probe)) {
             if (System.nanoTime() - endNanos >= 0) {
-                throw new FindingException(
+                throw new ViolationException(
                         "%s, %d s after the last fault: %s"
-                                .formatted(otherwise, RECOVERY_SECONDS_MAX, flaw.get()));
+                                .formatted(otherwise, RECOVERY_SECONDS_MAX, problem.get()));
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
     }
 
-    private Optional<String> flaw(Look look)
-            throws FindingException, IOException, InterruptedException {
+    private Optional<String> problem(Probe probe)
+            throws ViolationException, IOException, InterruptedException {
         nodes.checkRunning();
         try {
-            return look.flaw();
+            return probe.problem();
         } catch (MalformedAnswerException e) {
-            throw new FindingException(String.valueOf(e.getMessage()));
+            throw new ViolationException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

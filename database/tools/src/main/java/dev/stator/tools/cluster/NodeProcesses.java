@@ -35,52 +35,52 @@ public final class NodeProcesses implements AutoCloseable {
     private final List<Endpoint> endpoints = new ArrayList<>();
 
     /** The members, with the arguments that each is started with. */
-    private final Map<Node, List<String>> members =
-            new TreeMap<>(Comparator.comparingInt(Node::number));
+    private final Map<LocalNode, List<String>> members =
+            new TreeMap<>(Comparator.comparingInt(LocalNode::number));
 
-    private final Map<Node, Process> processes = new LinkedHashMap<>();
-    private final Set<Node> paused = new HashSet<>();
+    private final Map<LocalNode, Process> processes = new LinkedHashMap<>();
+    private final Set<LocalNode> paused = new HashSet<>();
     private boolean closed;
 
     /** Prepares the founders; none has power yet. */
-    NodeProcesses(ClusterSetup setup, CuttableNetwork network) throws IOException {
+    NodeProcesses(ClusterSetup setup, FaultProxy network) throws IOException {
         this.setup = setup;
         Files.createDirectories(setup.directory());
         files = new NodeFiles(setup, network);
-        boolean hasRegions = !setup.founders().getFirst().region().isEmpty();
+        boolean hasRegions = !setup.initialNodes().getFirst().region().isEmpty();
         for (int number = 0; number < setup.names().size(); number++) {
             // Other regions call the port for clients.
-            int port = hasRegions ? network.newPort(number) : CuttableNetwork.freePort(number);
-            String http = CuttableNetwork.address(number) + ":" + port;
+            int port = hasRegions ? network.newPort(number) : FaultProxy.freePort(number);
+            String http = FaultProxy.address(number) + ":" + port;
             endpoints.add(new Endpoint(setup.names().get(number), URI.create("http://" + http)));
         }
-        List<Node> founders =
-                IntStream.range(0, setup.founders().size())
+        List<LocalNode> initialNodes =
+                IntStream.range(0, setup.initialNodes().size())
                         .mapToObj(number ->
-                                new Node(
+                                new LocalNode(
                                         number,
-                                        setup.founders().get(number),
+                                        setup.initialNodes().get(number),
                                         endpoints.get(number)))
                         .toList();
-        for (Node node : founders) {
-            String region = node.place().region();
+        for (LocalNode node : initialNodes) {
+            String region = node.spec().region();
             Path configuration =
-                    files.writeConfiguration(hasRegions ? region : "cluster", region, founders);
+                    files.writeConfiguration(hasRegions ? region : "cluster", region, initialNodes);
             members.put(node, List.of("--config", configuration.toString()));
         }
     }
 
-    public synchronized List<Node> members() {
+    public synchronized List<LocalNode> members() {
         return List.copyOf(members.keySet());
     }
 
     /** Returns the members that have power, although they may be paused. */
-    public synchronized List<Node> membersOn() {
+    public synchronized List<LocalNode> membersOn() {
         return members.keySet().stream().filter(processes::containsKey).toList();
     }
 
     /** Starts one more node with {@code --join}. */
-    public synchronized Node join(String zone) throws IOException {
+    public synchronized LocalNode join(String zone) throws IOException {
         int number =
                 IntStream.range(0, endpoints.size())
                         .filter(free ->
@@ -88,23 +88,25 @@ public final class NodeProcesses implements AutoCloseable {
                                         .noneMatch(member -> member.number() == free))
                         .findFirst()
                         .orElseThrow();
-        Node node =
-                new Node(number, new Place(setup.names().get(number), zone), endpoints.get(number));
+        LocalNode node =
+                new LocalNode(
+                        number,
+                        new NodeSpec(setup.names().get(number), zone),
+                        endpoints.get(number));
         members.put(node, List.of());
         startEmpty(node, List.of("--join"));
         return node;
     }
 
     /** Cuts the power of a node, and starts it on an empty directory. */
-    public synchronized void wipe(Node node) throws IOException, InterruptedException {
+    public synchronized void wipe(LocalNode node) throws IOException, InterruptedException {
         powerOff(List.of(node));
         files.deleteData(node);
         startEmpty(node, List.of("--join", "--disk-replaced"));
     }
 
-    private void startEmpty(Node node, List<String> flags) throws IOException {
-        Path configuration =
-                files.writeConfiguration(node.name(), node.place().region(), members());
+    private void startEmpty(LocalNode node, List<String> flags) throws IOException {
+        Path configuration = files.writeConfiguration(node.name(), node.spec().region(), members());
         members.put(
                 node,
                 Stream.concat(Stream.of("--config", configuration.toString()), flags.stream())
@@ -113,7 +115,7 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     /** Ends a node for good. */
-    public synchronized void retire(Node node) throws IOException, InterruptedException {
+    public synchronized void retire(LocalNode node) throws IOException, InterruptedException {
         powerOff(List.of(node));
         files.deleteData(node);
         members.remove(node);
@@ -123,8 +125,8 @@ public final class NodeProcesses implements AutoCloseable {
      * Lets all members run: those without power start, those that stand still go on, and slow disks
      * become fast.
      */
-    synchronized void bringBack() throws IOException, InterruptedException {
-        for (Node node : members()) {
+    synchronized void clearFaults() throws IOException, InterruptedException {
+        for (LocalNode node : members()) {
             Files.deleteIfExists(files.slowDisk(node));
             if (paused.remove(node)) {
                 signal(node, "-CONT");
@@ -134,7 +136,7 @@ public final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    private void start(Node node) throws IOException {
+    private void start(LocalNode node) throws IOException {
         if (closed) {
             return;
         }
@@ -159,7 +161,7 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     /** Cuts the power of these nodes at one moment. */
-    synchronized void powerOff(Collection<Node> nodes) throws InterruptedException {
+    synchronized void powerOff(Collection<LocalNode> nodes) throws InterruptedException {
         List<Process> ending =
                 nodes.stream().map(processes::remove).filter(Objects::nonNull).toList();
         ending.forEach(Process::destroyForcibly);
@@ -172,24 +174,24 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     /** Lets a node stand still; its connections stay open. */
-    public synchronized void pause(Node node) throws IOException, InterruptedException {
+    public synchronized void pause(LocalNode node) throws IOException, InterruptedException {
         signal(node, "-STOP");
         paused.add(node);
     }
 
     /** Lets each sync of a node's WAL and of its other own files wait. RocksDB is not slowed. */
-    public void slowDown(Node node, long syncMillis) throws IOException {
+    public void slowDown(LocalNode node, long syncMillis) throws IOException {
         Path control = files.slowDisk(node);
-        Path whole = Files.writeString(control.resolveSibling("slow.new"), syncMillis + "\n");
-        Files.move(whole, control, StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = Files.writeString(control.resolveSibling("slow.new"), syncMillis + "\n");
+        Files.move(temporary, control, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Returns how many syncs of a node have waited since {@link #slowDown}, as the node tells. */
-    public int slowSyncs(Node node) throws IOException {
+    public int slowSyncs(LocalNode node) throws IOException {
         return Files.readAllLines(files.slowDisk(node)).size() - 1;
     }
 
-    private void signal(Node node, String signal) throws IOException, InterruptedException {
+    private void signal(LocalNode node, String signal) throws IOException, InterruptedException {
         Process process = processes.get(node);
         if (process != null) {
             new ProcessBuilder("kill", signal, Long.toString(process.pid())).start().waitFor();
@@ -197,11 +199,11 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     /** Fails if a node has ended that nobody has ended. */
-    public synchronized void checkRunning() throws FindingException, IOException {
-        for (Map.Entry<Node, Process> running : processes.entrySet()) {
+    public synchronized void checkRunning() throws ViolationException, IOException {
+        for (Map.Entry<LocalNode, Process> running : processes.entrySet()) {
             if (!running.getValue().isAlive()) {
                 List<String> lines = Files.readAllLines(files.log(running.getKey()));
-                throw new FindingException(
+                throw new ViolationException(
                         "%s has ended by itself with status %d; its last line: %s"
                                 .formatted(
                                         running.getKey().name(),

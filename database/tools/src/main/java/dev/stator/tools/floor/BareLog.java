@@ -29,7 +29,7 @@ public final class BareLog implements AutoCloseable {
     private final List<Copy> copies = new ArrayList<>();
 
     /** Told how a write ended, by the thread of a copy. */
-    public interface Outcome {
+    public interface WriteCallback {
         /** Two copies have it. */
         void durable();
 
@@ -37,8 +37,8 @@ public final class BareLog implements AutoCloseable {
         void failed(String reason);
     }
 
-    private record Entry(
-            byte[] payload, Outcome outcome, AtomicInteger durable, AtomicInteger failed) {}
+    private record PendingWrite(
+            byte[] payload, WriteCallback callback, AtomicInteger durable, AtomicInteger failed) {}
 
     /**
      * Starts three new files and their threads.
@@ -60,8 +60,9 @@ public final class BareLog implements AutoCloseable {
      *
      * @param payload not copied, so not to be changed until the write is durable
      */
-    public synchronized void append(byte[] payload, Outcome outcome) {
-        Entry entry = new Entry(payload, outcome, new AtomicInteger(), new AtomicInteger());
+    public synchronized void append(byte[] payload, WriteCallback callback) {
+        PendingWrite entry =
+                new PendingWrite(payload, callback, new AtomicInteger(), new AtomicInteger());
         for (Copy copy : copies) {
             copy.append(entry);
         }
@@ -74,15 +75,15 @@ public final class BareLog implements AutoCloseable {
         }
     }
 
-    private static void durable(Entry entry) {
+    private static void durable(PendingWrite entry) {
         if (entry.durable().incrementAndGet() == QUORUM) {
-            entry.outcome().durable();
+            entry.callback().durable();
         }
     }
 
-    private static void failed(Entry entry, String reason) {
+    private static void failed(PendingWrite entry, String reason) {
         if (entry.failed().incrementAndGet() == COPIES - QUORUM + 1) {
-            entry.outcome().failed(reason);
+            entry.callback().failed(reason);
         }
     }
 
@@ -96,7 +97,7 @@ public final class BareLog implements AutoCloseable {
         private final FileChannel file;
         private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
         private final CRC32C checksum = new CRC32C();
-        private final ConcurrentLinkedQueue<Entry> entries = new ConcurrentLinkedQueue<>();
+        private final ConcurrentLinkedQueue<PendingWrite> entries = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean parked = new AtomicBoolean();
         private final Thread thread;
         private volatile boolean closed;
@@ -113,7 +114,7 @@ public final class BareLog implements AutoCloseable {
             thread = Thread.ofPlatform().daemon().name("bare-log").unstarted(this::run);
         }
 
-        void append(Entry entry) {
+        void append(PendingWrite entry) {
             entries.add(entry);
             if (parked.get() && parked.compareAndSet(true, false)) {
                 LockSupport.unpark(thread);
@@ -121,9 +122,9 @@ public final class BareLog implements AutoCloseable {
         }
 
         private void run() {
-            List<Entry> batch = new ArrayList<>();
+            List<PendingWrite> batch = new ArrayList<>();
             while (!closed) {
-                for (Entry next = entries.poll(); next != null; next = entries.poll()) {
+                for (PendingWrite next = entries.poll(); next != null; next = entries.poll()) {
                     batch.add(next);
                 }
                 if (batch.isEmpty()) {
@@ -143,7 +144,7 @@ public final class BareLog implements AutoCloseable {
             parked.set(false);
         }
 
-        private void write(List<Entry> batch) {
+        private void write(List<PendingWrite> batch) {
             try {
                 writeAndSync(batch);
                 batch.forEach(BareLog::durable);
@@ -152,8 +153,8 @@ public final class BareLog implements AutoCloseable {
             }
         }
 
-        private void writeAndSync(List<Entry> batch) throws IOException {
-            for (Entry entry : batch) {
+        private void writeAndSync(List<PendingWrite> batch) throws IOException {
+            for (PendingWrite entry : batch) {
                 byte[] payload = entry.payload();
                 if (buffer.remaining() < HEADER_BYTES + payload.length) {
                     flush();

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 public final class BareServer implements AutoCloseable {
     /** What makes writes durable. */
     public interface Log {
-        void append(byte[] payload, BareLog.Outcome outcome);
+        void append(byte[] payload, BareLog.WriteCallback callback);
     }
 
     private final EventLoopGroup group;
@@ -49,7 +49,7 @@ public final class BareServer implements AutoCloseable {
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1, new DefaultThreadFactory("bare", true), transport.ioHandler());
-        byte[] item = BareAnswers.item().getBytes(US_ASCII);
+        byte[] item = BareHandler.item().getBytes(US_ASCII);
         var bound =
                 new ServerBootstrap()
                         .group(group)
@@ -62,7 +62,7 @@ public final class BareServer implements AutoCloseable {
                                     protected void initChannel(SocketChannel channel) {
                                         channel.pipeline()
                                                 .addLast(new HttpRequestDecoder())
-                                                .addLast(new BareAnswers(item, log));
+                                                .addLast(new BareHandler(item, log));
                                     }
                                 })
                         .bind("127.0.0.1", port)

@@ -42,14 +42,14 @@ final class BodyMutation {
     /** Deeper than any value may be, and than a parser should follow. */
     private static final List<Integer> DEPTHS = List.of(1, 15, 31, 32, 33, 100, 1_000, 20_000);
 
-    private final Choice choice;
+    private final RandomChoice choice;
     private final TextMutation texts;
     private final List<Json> donors;
 
     /**
      * @param donors other requests, parts of which are put in
      */
-    BodyMutation(Choice choice, List<Json> donors) {
+    BodyMutation(RandomChoice choice, List<Json> donors) {
         this.choice = choice;
         this.texts = new TextMutation(choice);
         this.donors = donors;

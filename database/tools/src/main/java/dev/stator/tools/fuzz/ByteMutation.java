@@ -28,9 +28,9 @@ final class ByteMutation {
                     ",",
                     "\"");
 
-    private final Choice choice;
+    private final RandomChoice choice;
 
-    ByteMutation(Choice choice) {
+    ByteMutation(RandomChoice choice) {
         this.choice = choice;
     }
 

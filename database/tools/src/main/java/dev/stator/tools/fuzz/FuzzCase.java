@@ -32,7 +32,7 @@ record FuzzCase(long number, String operation, byte[] request, boolean framed, b
     }
 
     /** Its bytes, those that are not ASCII escaped, cut where it is too long to be read. */
-    String shown() {
+    String printable() {
         StringBuilder text = new StringBuilder();
         for (char c : new String(request, ISO_8859_1).toCharArray()) {
             if (text.length() > SHOWN_BYTES_MAX) {

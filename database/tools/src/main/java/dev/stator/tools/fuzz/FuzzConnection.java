@@ -38,7 +38,7 @@ final class FuzzConnection implements AutoCloseable {
 
     /** An answer; header names in lower case. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Reply(int status, Map<String, String> headers, byte[] body) {
+    record HttpReply(int status, Map<String, String> headers, byte[] body) {
         String text() {
             return new String(body, UTF_8);
         }
@@ -55,17 +55,17 @@ final class FuzzConnection implements AutoCloseable {
     }
 
     /** The answer to a request, after which the connection can be used again. */
-    Reply exchange(byte[] request) throws IOException {
+    HttpReply exchange(byte[] request) throws IOException {
         socket.getOutputStream().write(request);
         return read(request);
     }
 
     /** The first answer to something after which nothing more is sent; empty if there is none. */
-    Optional<Reply> exchangeLast(byte[] bytes) throws IOException {
+    Optional<HttpReply> exchangeLast(byte[] bytes) throws IOException {
         try {
             socket.getOutputStream().write(bytes);
             socket.shutdownOutput();
-            Reply reply = read(bytes);
+            HttpReply reply = read(bytes);
             return Optional.of(reply.status() == 100 ? read(bytes) : reply);
         } catch (HangException hangs) {
             throw hangs;
@@ -79,7 +79,7 @@ final class FuzzConnection implements AutoCloseable {
                 request, 0, Math.min(request.length, HEAD.length), HEAD, 0, HEAD.length);
     }
 
-    private Reply read(byte[] request) throws IOException {
+    private HttpReply read(byte[] request) throws IOException {
         try {
             String statusLine = line();
             if (!statusLine.matches("HTTP/1\\.[01] \\d{3}( .*)?")) {
@@ -101,8 +101,8 @@ final class FuzzConnection implements AutoCloseable {
             if (body.length < length) {
                 throw new EOFException("the body ended early");
             }
-            return new Reply(status, headers, body);
-        } catch (SocketTimeoutException silent) {
+            return new HttpReply(status, headers, body);
+        } catch (SocketTimeoutException timeout) {
             throw new HangException();
         }
     }
@@ -120,7 +120,7 @@ final class FuzzConnection implements AutoCloseable {
         return line.toString();
     }
 
-    boolean isClosing(Reply reply) {
+    boolean isClosing(HttpReply reply) {
         return reply.headers().getOrDefault("connection", "").equalsIgnoreCase("close");
     }
 

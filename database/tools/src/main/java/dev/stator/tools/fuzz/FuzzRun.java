@@ -20,18 +20,18 @@ public final class FuzzRun {
     private static final int FINDINGS_MAX = 20;
 
     private final FuzzPlan plan;
-    private final Progress progress;
-    private final ConcurrentLinkedQueue<Finding> findings = new ConcurrentLinkedQueue<>();
+    private final CaseListener progress;
+    private final ConcurrentLinkedQueue<FuzzFinding> findings = new ConcurrentLinkedQueue<>();
     private final Set<String> deleted = ConcurrentHashMap.newKeySet();
     private final AtomicLong done = new AtomicLong();
 
     /** Told of every thousandth case, by any thread. */
     @FunctionalInterface
-    public interface Progress {
+    public interface CaseListener {
         void done(long cases);
     }
 
-    public FuzzRun(FuzzPlan plan, Progress progress) {
+    public FuzzRun(FuzzPlan plan, CaseListener progress) {
         this.plan = plan;
         this.progress = progress;
     }

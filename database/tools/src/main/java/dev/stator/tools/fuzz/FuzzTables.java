@@ -3,7 +3,7 @@ package dev.stator.tools.fuzz;
 import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.Json.Arr;
 import dev.stator.interchange.json.Json.Text;
-import dev.stator.tools.fuzz.FuzzConnection.Reply;
+import dev.stator.tools.fuzz.FuzzConnection.HttpReply;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +19,7 @@ final class FuzzTables {
     static final int CREATED_MAX = 3;
 
     /** In the answer to a request about a table that is not there. */
-    static final String GONE = "ResourceNotFoundException";
+    static final String NOT_FOUND = "ResourceNotFoundException";
 
     private static final int ITEMS_MAX = 12;
     private static final int ITEMS_BYTES_MAX = 100_000;
@@ -59,7 +59,7 @@ final class FuzzTables {
 
     /** Sends a request as it should be. */
     interface Api {
-        Reply call(String operation, String body) throws IOException;
+        HttpReply call(String operation, String body) throws IOException;
     }
 
     private static String named(String table) {
@@ -93,7 +93,7 @@ final class FuzzTables {
     private void createAndWait(String table) throws IOException, InterruptedException {
         String answer = "";
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            FuzzConnection.Reply response = api.call("DescribeTable", named(table));
+            FuzzConnection.HttpReply response = api.call("DescribeTable", named(table));
             answer = response.text();
             if (answer.contains("\"TableStatus\":\"ACTIVE\"")) {
                 return;
@@ -109,7 +109,7 @@ final class FuzzTables {
     private void fill() throws IOException {
         for (String item : ITEMS) {
             String put = "{\"TableName\":\"%s\",\"Item\":%s}".formatted(names.items(), item);
-            Reply reply = api.call("PutItem", put);
+            HttpReply reply = api.call("PutItem", put);
             if (reply.status() != 200) {
                 throw new IOException("an item is not taken: " + reply.text());
             }
@@ -118,7 +118,7 @@ final class FuzzTables {
 
     /** All items, as a strongly consistent read tells them. */
     String items() throws IOException {
-        Reply reply =
+        HttpReply reply =
                 api.call(
                         "Scan",
                         "{\"TableName\":\"%s\",\"ConsistentRead\":true}".formatted(names.items()));
@@ -126,7 +126,7 @@ final class FuzzTables {
     }
 
     /** The items to watch from now on; the table is put in order where there are too many. */
-    String itemsInOrder() throws IOException, InterruptedException {
+    String baselineItems() throws IOException, InterruptedException {
         String items = items();
         boolean gone = !items.startsWith("{");
         if (gone) {
@@ -168,7 +168,7 @@ final class FuzzTables {
     }
 
     /** The table that is being deleted, if that is what the answer says. */
-    static Optional<String> deletedBy(Reply reply) {
+    static Optional<String> deletedBy(HttpReply reply) {
         Json table = Json.parse(reply.text()).member("TableDescription");
         return table.member("TableStatus") instanceof Text(String status)
                         && status.equals("DELETING")
@@ -178,7 +178,7 @@ final class FuzzTables {
     }
 
     /** A mutated request created a table. */
-    void noteCreated(Reply reply) {
+    void noteCreated(HttpReply reply) {
         if (Json.parse(reply.text()).member("TableDescription").member("TableName")
                 instanceof Text(String table)) {
             created.add(table);
@@ -192,7 +192,7 @@ final class FuzzTables {
     /**
      * Goes on with what cannot be done at once: deletes what was created, restores what was not.
      */
-    void tidy() throws IOException {
+    void cleanUp() throws IOException {
         String first = created.poll();
         if (first == null || first.equals(names.control()) || first.equals(names.items())) {
             create(names.control());

@@ -2,7 +2,7 @@ package dev.stator.tools.fuzz;
 
 import dev.stator.interchange.json.Json;
 import dev.stator.tools.fuzz.FuzzConnection.HangException;
-import dev.stator.tools.fuzz.FuzzConnection.Reply;
+import dev.stator.tools.fuzz.FuzzConnection.HttpReply;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the cases of one worker, one after the other, and checks each answer. */
 final class FuzzWorker implements AutoCloseable {
-    private static final int TIDY_EVERY = 25;
-    private static final long OTHERS_MILLIS = 200;
+    private static final int CLEANUP_EVERY = 25;
+    private static final long DELETION_WAIT_MILLIS = 200;
 
     private final FuzzPlan plan;
-    private final CaseMaker maker;
+    private final CaseGenerator generator;
     private final FuzzTables tables;
-    private final Consumer<Finding> findings;
+    private final Consumer<FuzzFinding> findings;
     private final Set<String> deleted;
     private final Map<Integer, Long> byStatus = new TreeMap<>();
     private long compared;
@@ -32,12 +32,13 @@ final class FuzzWorker implements AutoCloseable {
     /**
      * @param deleted the tables of any worker that a mutated request has deleted
      */
-    FuzzWorker(FuzzPlan plan, int number, Consumer<Finding> findings, Set<String> deleted) {
+    FuzzWorker(FuzzPlan plan, int number, Consumer<FuzzFinding> findings, Set<String> deleted) {
         this.plan = plan;
         this.findings = findings;
         this.deleted = deleted;
         FuzzTables.Names names = FuzzTables.Names.of(number);
-        maker = new CaseMaker(plan.seed(), names, plan.credentials(), plan.endpoint().host());
+        generator =
+                new CaseGenerator(plan.seed(), names, plan.credentials(), plan.endpoint().host());
         tables = new FuzzTables(names, this::call);
     }
 
@@ -57,16 +58,16 @@ final class FuzzWorker implements AutoCloseable {
         tables.remove();
     }
 
-    private Reply call(String operation, String body) throws IOException {
-        return exchange(maker.plain(operation, body));
+    private HttpReply call(String operation, String body) throws IOException {
+        return exchange(generator.plain(operation, body));
     }
 
     /** On the connection that is open, or on a new one where that one was closed meanwhile. */
-    private Reply exchange(byte[] request) throws IOException {
+    private HttpReply exchange(byte[] request) throws IOException {
         FuzzConnection present = connection;
         if (present != null) {
             try {
-                return kept(present, present.exchange(request));
+                return dropIfClosing(present, present.exchange(request));
             } catch (HangException hangs) {
                 drop();
                 throw hangs;
@@ -76,10 +77,10 @@ final class FuzzWorker implements AutoCloseable {
         }
         FuzzConnection fresh = new FuzzConnection(plan.endpoint());
         connection = fresh;
-        return kept(fresh, fresh.exchange(request));
+        return dropIfClosing(fresh, fresh.exchange(request));
     }
 
-    private Reply kept(FuzzConnection used, Reply reply) throws IOException {
+    private HttpReply dropIfClosing(FuzzConnection used, HttpReply reply) throws IOException {
         if (used.isClosing(reply)) {
             drop();
         }
@@ -95,10 +96,10 @@ final class FuzzWorker implements AutoCloseable {
     }
 
     void run(long number) throws IOException, InterruptedException {
-        if (number % TIDY_EVERY == 0) {
-            tables.tidy();
+        if (number % CLEANUP_EVERY == 0) {
+            tables.cleanUp();
         }
-        FuzzCase fuzzed = maker.make(number);
+        FuzzCase fuzzed = generator.generate(number);
         if (fuzzed.operation().equals("CreateTable") && !tables.mayCreate()) {
             return;
         }
@@ -106,9 +107,9 @@ final class FuzzWorker implements AutoCloseable {
             if (deleted.remove(tables.itemsTable())) {
                 tables.prepare(); // What is being deleted may be read for a while yet.
             }
-            items = tables.itemsInOrder();
+            items = tables.baselineItems();
         }
-        Optional<Reply> reply;
+        Optional<HttpReply> reply;
         try {
             reply = send(fuzzed);
         } catch (HangException hangs) {
@@ -116,7 +117,7 @@ final class FuzzWorker implements AutoCloseable {
             items = null;
             return;
         }
-        byStatus.merge(reply.map(Reply::status).orElse(0), 1L, Long::sum);
+        byStatus.merge(reply.map(HttpReply::status).orElse(0), 1L, Long::sum);
         reply.ifPresent(answer -> checkAnswer(fuzzed, answer));
         // To a GET, which asks for health, the answer is 200 but not JSON.
         boolean accepted =
@@ -137,14 +138,14 @@ final class FuzzWorker implements AutoCloseable {
         }
     }
 
-    private Optional<Reply> send(FuzzCase fuzzed) throws IOException {
-        Optional<Reply> reply = sendOnce(fuzzed);
+    private Optional<HttpReply> send(FuzzCase fuzzed) throws IOException {
+        Optional<HttpReply> reply = sendOnce(fuzzed);
         boolean failed = reply.filter(answer -> answer.status() >= 500).isPresent();
         // A server may be busy for a moment, and say so; a mistake of its own it makes again.
         return failed && fuzzed.inflates() ? sendOnce(fuzzed) : reply;
     }
 
-    private Optional<Reply> sendOnce(FuzzCase fuzzed) throws IOException {
+    private Optional<HttpReply> sendOnce(FuzzCase fuzzed) throws IOException {
         if (fuzzed.framed()) {
             try {
                 return Optional.of(exchange(fuzzed.request()));
@@ -160,7 +161,7 @@ final class FuzzWorker implements AutoCloseable {
         }
     }
 
-    private void checkAnswer(FuzzCase fuzzed, Reply reply) {
+    private void checkAnswer(FuzzCase fuzzed, HttpReply reply) {
         int status = reply.status();
         if (status >= 500 && fuzzed.inflates()) {
             report(fuzzed, "answered with " + status + ": " + reply.text());
@@ -171,8 +172,8 @@ final class FuzzWorker implements AutoCloseable {
         String type = reply.headers().getOrDefault("content-type", "");
         boolean plain = !reply.headers().containsKey("content-encoding");
         // Operations that have nothing to say answer with nothing.
-        boolean silent = status == 200 && reply.body().length == 0;
-        if (type.contains("json") && plain && !silent && !isJson(reply.text())) {
+        boolean isEmpty = status == 200 && reply.body().length == 0;
+        if (type.contains("json") && plain && !isEmpty && !isJson(reply.text())) {
             report(fuzzed, "the answer is not JSON: " + reply.text());
         }
         if (status == 400 && type.contains("json") && !reply.text().contains("\"__type\":")) {
@@ -184,15 +185,17 @@ final class FuzzWorker implements AutoCloseable {
         }
     }
 
-    private void checkItems(FuzzCase fuzzed, Optional<Reply> reply)
+    private void checkItems(FuzzCase fuzzed, Optional<HttpReply> reply)
             throws IOException, InterruptedException {
         compared++;
         String before = items;
         String now = tables.items();
-        if (now.contains(FuzzTables.GONE)) {
-            Thread.sleep(OTHERS_MILLIS); // The worker that deleted it may not have its answer yet.
+        if (now.contains(FuzzTables.NOT_FOUND)) {
+            Thread.sleep(
+                    DELETION_WAIT_MILLIS); // The worker that deleted it may not have its answer
+                                           // yet.
             if (deleted.remove(tables.itemsTable())) {
-                items = tables.itemsInOrder();
+                items = tables.baselineItems();
                 return;
             }
         }
@@ -200,13 +203,13 @@ final class FuzzWorker implements AutoCloseable {
             report(
                     fuzzed,
                     "refused (%s), and yet items are others than before:\n%s\nnow:\n%s"
-                            .formatted(reply.map(Reply::text).orElse("hung up"), before, now));
-            items = tables.itemsInOrder();
+                            .formatted(reply.map(HttpReply::text).orElse("hung up"), before, now));
+            items = tables.baselineItems();
         }
     }
 
     private void report(FuzzCase fuzzed, String what) {
-        findings.accept(new Finding(plan.seed(), fuzzed.number(), what, fuzzed.shown()));
+        findings.accept(new FuzzFinding(plan.seed(), fuzzed.number(), what, fuzzed.printable()));
     }
 
     private static boolean isJson(String text) {

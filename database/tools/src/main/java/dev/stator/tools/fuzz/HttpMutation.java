@@ -69,21 +69,21 @@ final class HttpMutation {
                     "Bad name: x",
                     "X: \0");
 
-    private final Choice choice;
+    private final RandomChoice choice;
     private final BiFunction<String, byte[], byte[]> sign;
 
     /**
      * @param sign makes a whole request of a target and a body
      */
-    HttpMutation(Choice choice, BiFunction<String, byte[], byte[]> sign) {
+    HttpMutation(RandomChoice choice, BiFunction<String, byte[], byte[]> sign) {
         this.choice = choice;
         this.sign = sign;
     }
 
     FuzzCase change(long number, SeedRequest request, byte[] body) {
         String operation = request.operation();
-        byte[] whole = sign.apply(request.target(), body);
-        String head = CaseMaker.head(whole);
+        byte[] bytes = sign.apply(request.target(), body);
+        String head = CaseGenerator.head(bytes);
         return switch (choice.below(7)) {
             case 0 ->
                     new FuzzCase(
@@ -144,12 +144,12 @@ final class HttpMutation {
     }
 
     /** The body compressed, or said to be. */
-    private byte[] encoded(String target, byte[] body, boolean truly) {
+    private byte[] encoded(String target, byte[] body, boolean compresses) {
         boolean gzip = choice.oneIn(2);
-        byte[] sent = truly ? compressed(body, gzip) : body;
-        byte[] whole = sign.apply(target, sent);
+        byte[] sent = compresses ? compressed(body, gzip) : body;
+        byte[] bytes = sign.apply(target, sent);
         String head =
-                CaseMaker.head(whole) + "\r\nContent-Encoding: " + (gzip ? "gzip" : "deflate");
+                CaseGenerator.head(bytes) + "\r\nContent-Encoding: " + (gzip ? "gzip" : "deflate");
         return join(head, sent);
     }
 
@@ -165,9 +165,9 @@ final class HttpMutation {
 
     private static byte[] join(String head, byte[] body) {
         byte[] start = (head + "\r\n\r\n").getBytes(ISO_8859_1);
-        byte[] whole = new byte[start.length + body.length];
-        System.arraycopy(start, 0, whole, 0, start.length);
-        System.arraycopy(body, 0, whole, start.length, body.length);
-        return whole;
+        byte[] bytes = new byte[start.length + body.length];
+        System.arraycopy(start, 0, bytes, 0, start.length);
+        System.arraycopy(body, 0, bytes, start.length, body.length);
+        return bytes;
     }
 }

@@ -98,9 +98,9 @@ final class TextMutation {
                     "\u00e4",
                     "\"");
 
-    private final Choice choice;
+    private final RandomChoice choice;
 
-    TextMutation(Choice choice) {
+    TextMutation(RandomChoice choice) {
         this.choice = choice;
     }
 

@@ -1,6 +1,6 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.tools.gameday.ScenarioResult.Writes;
+import dev.stator.tools.gameday.ScenarioResult.WriteCounts;
 import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
@@ -32,7 +32,7 @@ final class AcknowledgedWrites {
                 : OptionalInt.of(acknowledged.length() - 1);
     }
 
-    synchronized void miss(int number) {
+    synchronized void markLost(int number) {
         lost.set(number);
     }
 
@@ -51,8 +51,8 @@ final class AcknowledgedWrites {
     }
 
     /** Takes all that the table holds while nobody writes. */
-    synchronized Writes compare(BitSet stored) {
+    synchronized WriteCounts compare(BitSet stored) {
         acknowledged.stream().filter(number -> !stored.get(number)).forEach(lost::set);
-        return new Writes(acknowledged.cardinality(), lost.cardinality());
+        return new WriteCounts(acknowledged.cardinality(), lost.cardinality());
     }
 }

@@ -4,7 +4,7 @@ import dev.stator.model.admin.ArchiveCall.Archive;
 import dev.stator.model.admin.ArchiveCall.ArchivedTable;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ArchiveCall.SpoolStatus;
-import dev.stator.tools.gameday.ScenarioResult.Further;
+import dev.stator.tools.gameday.ScenarioResult.FaultResults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,25 +16,25 @@ final class ArchiveOutage implements Fault {
     /** Several periods of uploads. */
     private static final int SPOOL_AGE_SECONDS_MIN = 8;
 
-    private final Stage stage;
-    private final Path away;
+    private final Testbed testbed;
+    private final Path moved;
     private Instant returned = Instant.MIN;
 
-    ArchiveOutage(Stage stage) {
-        this.stage = stage;
-        away = stage.archive().resolveSibling("archive-away");
+    ArchiveOutage(Testbed testbed) {
+        this.testbed = testbed;
+        moved = testbed.archive().resolveSibling("archive-away");
     }
 
     @Override
     public void prepare() throws IOException, InterruptedException {
-        checkOver();
+        checkRecovered();
     }
 
     @Override
     public String begin() throws IOException {
-        Files.move(stage.archive(), away);
+        Files.move(testbed.archive(), moved);
         // Nobody can create the directory anew while a file has its name.
-        Files.createFile(stage.archive());
+        Files.createFile(testbed.archive());
         return "the directory of the archive is moved away";
     }
 
@@ -53,42 +53,42 @@ final class ArchiveOutage implements Fault {
     }
 
     @Override
-    public boolean isShownBy(Entry entry) {
+    public boolean isShownBy(TimelineEntry entry) {
         return entry.isProblem("UPLOAD_FAILS") || entry.isProblem("ARCHIVIST_FAILS");
     }
 
     @Override
     public String end() throws IOException {
         returned = Instant.now();
-        Files.delete(stage.archive());
-        Files.move(away, stage.archive());
+        Files.delete(testbed.archive());
+        Files.move(moved, testbed.archive());
         return "the directory is back";
     }
 
     @Override
-    public void checkOver() throws IOException, InterruptedException {
+    public void checkRecovered() throws IOException, InterruptedException {
         if (table().window().filter(window -> !window.latest().isBefore(returned)).isEmpty()) {
             throw new IOException("the archive has not caught up");
         }
     }
 
     @Override
-    public Further finish(long endMillis) throws IOException, InterruptedException {
+    public FaultResults finish(long endMillis) throws IOException, InterruptedException {
         int gaps = table().gaps().size();
-        return new Further(
+        return new FaultResults(
                 List.of(
-                        new Check(
+                        new ObjectiveCheck(
                                 "gaps in the archive", "none", Integer.toString(gaps), gaps == 0)),
                 List.of());
     }
 
     private Archive archive() throws IOException, InterruptedException {
-        return stage.operator().askAdmin(new DescribeArchive(false));
+        return testbed.operator().askAdmin(new DescribeArchive(false));
     }
 
     private ArchivedTable table() throws IOException, InterruptedException {
         return archive().tables().stream()
-                .filter(table -> table.table().equals(Clients.TABLE))
+                .filter(table -> table.table().equals(MeasuredClients.TABLE))
                 .findAny()
                 .orElseThrow(() -> new IOException("the archive lacks the table"));
     }

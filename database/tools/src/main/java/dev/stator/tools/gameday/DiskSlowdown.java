@@ -1,7 +1,7 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.tools.cluster.Node;
-import dev.stator.tools.gameday.Entry.Source;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.io.IOException;
 
 /** The disk of the node that runs the control plane becomes slow. */
@@ -11,28 +11,28 @@ final class DiskSlowdown implements Fault {
 
     private static final int SYNCS_MIN = 3;
 
-    private final Stage stage;
-    private Node node;
+    private final Testbed testbed;
+    private LocalNode node;
 
-    DiskSlowdown(Stage stage) {
-        this.stage = stage;
-        node = stage.balancer().routers().getFirst();
+    DiskSlowdown(Testbed testbed) {
+        this.testbed = testbed;
+        node = testbed.balancer().routers().getFirst();
     }
 
     @Override
     public void prepare() throws IOException, InterruptedException {
-        node = stage.controlPlane();
+        node = testbed.controlPlane();
     }
 
     @Override
     public String begin() throws IOException {
-        stage.cluster().nodes().slowDown(node, SYNC_MILLIS);
+        testbed.cluster().nodes().slowDown(node, SYNC_MILLIS);
         return "each sync of %s waits for %d ms".formatted(node.name(), SYNC_MILLIS);
     }
 
     @Override
     public String evidence() throws IOException {
-        int syncs = stage.cluster().nodes().slowSyncs(node);
+        int syncs = testbed.cluster().nodes().slowSyncs(node);
         if (syncs < SYNCS_MIN) {
             throw new IOException("only %d syncs have waited".formatted(syncs));
         }
@@ -40,14 +40,14 @@ final class DiskSlowdown implements Fault {
     }
 
     @Override
-    public boolean isShownBy(Entry entry) {
+    public boolean isShownBy(TimelineEntry entry) {
         return (entry.source() == Source.HEALTH && entry.node().equals(node.name()))
-                || entry.saysAway(node.name());
+                || entry.reportsDown(node.name());
     }
 
     @Override
     public String end() throws IOException, InterruptedException {
-        stage.cluster().bringBack();
+        testbed.cluster().clearFaults();
         return "the disk is fast again";
     }
 

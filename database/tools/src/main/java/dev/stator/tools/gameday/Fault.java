@@ -1,9 +1,9 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.gameday.Entry.Source;
-import dev.stator.tools.gameday.Observer.Report;
-import dev.stator.tools.gameday.ScenarioResult.Further;
+import dev.stator.tools.cluster.ViolationException;
+import dev.stator.tools.gameday.Observer.Observation;
+import dev.stator.tools.gameday.ScenarioResult.FaultResults;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -11,33 +11,33 @@ import java.util.Optional;
 /**
  * What one scenario does to the cluster. {@link ScenarioRun} calls the methods in their order here,
  * on one thread; only {@link #reports} is called by the observer. It repeats {@link #prepare},
- * {@link #evidence}, {@link #checkOver} and {@link #finish} while they throw an IOException.
+ * {@link #evidence}, {@link #checkRecovered} and {@link #finish} while they throw an IOException.
  */
 interface Fault extends AutoCloseable {
     /** Creates what the fault needs, before anything is measured. */
     default void prepare() throws IOException, InterruptedException {}
 
     /** Returns what the measured clients do, if not the usual. */
-    default Optional<Workload> workload() {
+    default Optional<ScenarioWorkload> workload() {
         return Optional.empty();
     }
 
     /** Starts the clients of this fault that work in the calm times too. */
-    default void lead() {}
+    default void startClients() {}
 
     /** Makes the fault, and returns what it has done. */
-    String begin() throws FindingException, IOException, InterruptedException;
+    String begin() throws ViolationException, IOException, InterruptedException;
 
     /** Returns what shows that the fault has taken effect. */
     String evidence() throws IOException, InterruptedException;
 
     /** Asks Stator a question of this fault alone. Each answer shows the fault. */
-    default List<Report> reports() throws IOException, InterruptedException {
+    default List<Observation> reports() throws IOException, InterruptedException {
         return List.of();
     }
 
     /** Returns whether a report of Stator shows this fault. */
-    default boolean isShownBy(Entry entry) {
+    default boolean isShownBy(TimelineEntry entry) {
         return entry.source() == Source.ADMIN;
     }
 
@@ -50,7 +50,7 @@ interface Fault extends AutoCloseable {
     String end() throws IOException, InterruptedException;
 
     /** Fails while the fault has effects that the health check does not show. */
-    default void checkOver() throws IOException, InterruptedException {}
+    default void checkRecovered() throws IOException, InterruptedException {}
 
     /** Returns whether leaderships go back to their nodes some time after the fault. */
     default boolean movesLeaders() {
@@ -62,8 +62,8 @@ interface Fault extends AutoCloseable {
      *
      * @param endMillis when the clients stopped
      */
-    default Further finish(long endMillis) throws IOException, InterruptedException {
-        return Further.NONE;
+    default FaultResults finish(long endMillis) throws IOException, InterruptedException {
+        return FaultResults.NONE;
     }
 
     /** Stops its clients, also after a failure. */

@@ -15,12 +15,12 @@ final class Flood implements AutoCloseable {
     }
 
     /** One attempt; an IOException says that it was not served. */
-    interface Attempt {
-        void make() throws IOException, InterruptedException;
+    interface FloodAttempt {
+        void run() throws IOException, InterruptedException;
     }
 
     private final Timeline timeline;
-    private final Repeaters clients = new Repeaters();
+    private final PeriodicTasks clients = new PeriodicTasks();
 
     /** By when the attempts ended. */
     private final NavigableMap<Long, Second> seconds = new TreeMap<>();
@@ -30,13 +30,13 @@ final class Flood implements AutoCloseable {
     }
 
     /** Starts more clients, which each repeat an attempt. */
-    void add(int count, long periodMillis, Attempt attempt) {
+    void add(int count, long periodMillis, FloodAttempt attempt) {
         for (int i = 0; i < count; i++) {
             clients.start(
                     periodMillis,
                     () -> {
                         try {
-                            attempt.make();
+                            attempt.run();
                             count(true);
                         } catch (IOException e) {
                             count(false);

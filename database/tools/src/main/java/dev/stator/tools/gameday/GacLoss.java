@@ -1,7 +1,7 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.model.admin.CapacityCall.ConfigureThrottling;
-import dev.stator.tools.gameday.ScenarioResult.Further;
+import dev.stator.tools.gameday.ScenarioResult.FaultResults;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class GacLoss implements Fault {
     private static final String TABLE = "gameday-throttled";
-    private static final int PROVISION = 100;
+    private static final int PROVISIONED_UNITS = 100;
     private static final int CLIENTS = 20;
     private static final int PERCENT_MIN = 75;
     private static final int PERCENT_MAX = 125;
@@ -23,42 +23,42 @@ final class GacLoss implements Fault {
     /** Tokens expire after 4 s, so a shorter time would show nothing. */
     private static final int MEASURED_SECONDS_MIN = 10;
 
-    private final Stage stage;
+    private final Testbed testbed;
     private final Timeline timeline;
     private final Flood flood;
     private long fromSecond;
     private long toSecond;
 
-    GacLoss(Stage stage, Timeline timeline) {
-        this.stage = stage;
+    GacLoss(Testbed testbed, Timeline timeline) {
+        this.testbed = testbed;
         this.timeline = timeline;
         flood = new Flood(timeline);
     }
 
     @Override
     public void prepare() throws IOException, InterruptedException {
-        stage.operator()
+        testbed.operator()
                 .askAdmin(
                         new ConfigureThrottling(
                                 Optional.of("provisioned"),
                                 Optional.empty(),
                                 false,
                                 new LinkedHashMap<>(Map.of("BurstSeconds", 0L))));
-        stage.createTable(
-                stage.operator(),
+        testbed.createTable(
+                testbed.operator(),
                 TABLE,
                 "\"ProvisionedThroughput\":{\"ReadCapacityUnits\":1,\"WriteCapacityUnits\":%d}"
-                        .formatted(PROVISION));
+                        .formatted(PROVISIONED_UNITS));
     }
 
     @Override
-    public void lead() {
+    public void startClients() {
         String write = "{\"TableName\":\"" + TABLE + "\",\"Item\":{\"pk\":{\"S\":\"%d\"}}}";
         flood.add(
                 CLIENTS,
-                CLIENTS * 1_000 / (2 * PROVISION),
+                CLIENTS * 1_000 / (2 * PROVISIONED_UNITS),
                 () ->
-                        stage.operator()
+                        testbed.operator()
                                 .ask(
                                         "PutItem",
                                         write.formatted(
@@ -67,10 +67,10 @@ final class GacLoss implements Fault {
 
     @Override
     public String begin() throws IOException, InterruptedException {
-        checkOver(); // Otherwise the evidence would show nothing.
-        stage.memDsNodes().forEach(node -> stage.cluster().network().isolate(node.number()));
+        checkRecovered(); // Otherwise the evidence would show nothing.
+        testbed.memDsNodes().forEach(node -> testbed.cluster().network().isolate(node.number()));
         fromSecond = Math.ceilDiv(timeline.nowMillis(), 1_000);
-        return "the network of %s is cut".formatted(Stage.names(stage.memDsNodes()));
+        return "the network of %s is cut".formatted(Testbed.names(testbed.memDsNodes()));
     }
 
     @Override
@@ -86,42 +86,44 @@ final class GacLoss implements Fault {
 
     /** Routers know what is left in a bucket only from the grants of GAC. */
     private boolean gacHasBucket() throws IOException, InterruptedException {
-        return stage.consumption(TABLE).stream()
+        return testbed.consumption(TABLE).stream()
                 .anyMatch(table -> table.writes().burstUnits().isPresent());
     }
 
     @Override
-    public boolean isShownBy(Entry entry) {
+    public boolean isShownBy(TimelineEntry entry) {
         return entry.isProblem("NO_MEMDS")
-                || stage.memDsNodes().stream().anyMatch(node -> entry.saysAway(node.name()));
+                || testbed.memDsNodes().stream().anyMatch(node -> entry.reportsDown(node.name()));
     }
 
     @Override
     public String end() throws IOException, InterruptedException {
         toSecond = timeline.nowMillis() / 1_000;
-        stage.cluster().bringBack();
+        testbed.cluster().clearFaults();
         return "the network works again";
     }
 
     @Override
-    public void checkOver() throws IOException, InterruptedException {
+    public void checkRecovered() throws IOException, InterruptedException {
         if (!gacHasBucket()) {
             throw new IOException("no GAC node has the bucket of " + TABLE);
         }
     }
 
     @Override
-    public Further finish(long endMillis) throws IOException, InterruptedException {
+    public FaultResults finish(long endMillis) throws IOException, InterruptedException {
         flood.close();
-        stage.operator()
+        testbed.operator()
                 .askAdmin(
                         new ConfigureThrottling(
                                 Optional.empty(), Optional.empty(), true, new LinkedHashMap<>()));
         long percent =
-                100 * flood.served(fromSecond, toSecond) / (PROVISION * (toSecond - fromSecond));
-        return new Further(
+                100
+                        * flood.served(fromSecond, toSecond)
+                        / (PROVISIONED_UNITS * (toSecond - fromSecond));
+        return new FaultResults(
                 List.of(
-                        new Check(
+                        new ObjectiveCheck(
                                 "served without GAC",
                                 "%d to %d %% of the provisioned capacity"
                                         .formatted(PERCENT_MIN, PERCENT_MAX),
@@ -129,7 +131,7 @@ final class GacLoss implements Fault {
                                 percent >= PERCENT_MIN && percent <= PERCENT_MAX)),
                 List.of(
                         flood.plot("Writes to the throttled table", endMillis)
-                                .limit("provision", PROVISION)));
+                                .limit("provision", PROVISIONED_UNITS)));
     }
 
     @Override

@@ -1,9 +1,9 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.tools.cluster.ClusterSetup;
-import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.LocalCluster;
-import dev.stator.tools.cluster.Place;
+import dev.stator.tools.cluster.NodeSpec;
+import dev.stator.tools.cluster.ViolationException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -32,23 +32,23 @@ public final class GameDay {
             "\"BillingMode\":\"PAY_PER_REQUEST\",\"WarmThroughput\":{\"WriteUnitsPerSecond\":12000}";
 
     /** Who follows a game day. */
-    public interface Audience {
+    public interface Listener {
         /** Is told in a line what happens. */
-        void tell(String line);
+        void log(String line);
 
         /** Is shown the results so far, after each scenario. */
         void show(GameDayResult soFar) throws IOException;
     }
 
     private final GameDayPlan plan;
-    private final Audience audience;
-    private final String setting;
+    private final Listener listener;
+    private final String environment;
     private final List<ScenarioResult> results = new ArrayList<>();
 
-    private GameDay(GameDayPlan plan, Audience audience) {
+    private GameDay(GameDayPlan plan, Listener listener) {
         this.plan = plan;
-        this.audience = audience;
-        this.setting = setting(plan);
+        this.listener = listener;
+        this.environment = environment(plan);
     }
 
     /**
@@ -56,90 +56,94 @@ public final class GameDay {
      *
      * @throws IOException if a cluster does not start
      */
-    public static GameDayResult run(GameDayPlan plan, Audience audience)
+    public static GameDayResult run(GameDayPlan plan, Listener listener)
             throws IOException, InterruptedException {
-        GameDay day = new GameDay(plan, audience);
+        GameDay day = new GameDay(plan, listener);
         // The path starts at the directory of the configuration.
-        day.play(
+        day.runScenarios(
                 Predicate.not(Scenario::needsRegions),
                 plan.directory(),
-                Stage.PLACES,
+                Testbed.NODES,
                 List.of("archive: archive"));
-        day.play(
+        day.runScenarios(
                 Scenario::needsRegions,
                 plan.directory().resolve("regions"),
-                RegionLoss.PLACES,
+                RegionLoss.NODES,
                 List.of());
         return day.result();
     }
 
-    private void play(
-            Predicate<Scenario> which, Path directory, List<Place> places, List<String> settings)
+    private void runScenarios(
+            Predicate<Scenario> which, Path directory, List<NodeSpec> specs, List<String> settings)
             throws IOException, InterruptedException {
         List<Scenario> scenarios = plan.scenarios().stream().filter(which).toList();
-        if (scenarios.isEmpty() || hasFinding()) {
+        if (scenarios.isEmpty() || hasViolation()) {
             return;
         }
         ClusterSetup setup =
                 new ClusterSetup(
-                        plan.program(), directory, places, List.of(), settings, JAVA_OPTIONS);
+                        plan.program(), directory, specs, List.of(), settings, JAVA_OPTIONS);
         try (LocalCluster cluster = new LocalCluster(setup);
-                Balancer balancer = Balancer.of(cluster, places.getFirst().region());
-                Connections operator = new Connections(balancer);
-                Connections ofClients = new Connections(balancer)) {
-            Stage stage = new Stage(cluster, balancer, operator, directory.resolve("archive"));
-            Workload usual = new NewItems(ofClients, new AcknowledgedWrites());
-            start(stage, usual);
+                LoadBalancer balancer = LoadBalancer.of(cluster, specs.getFirst().region());
+                ConnectionPool operator = new ConnectionPool(balancer);
+                ConnectionPool clientPool = new ConnectionPool(balancer)) {
+            Testbed testbed =
+                    new Testbed(cluster, balancer, operator, directory.resolve("archive"));
+            ScenarioWorkload defaultWorkload =
+                    new NewItemsWorkload(clientPool, new AcknowledgedWrites());
+            start(testbed, defaultWorkload);
             for (Scenario scenario : scenarios) {
                 ScenarioResult result =
-                        new ScenarioRun(scenario, stage, plan.holdSeconds(), audience::tell)
-                                .run(usual);
+                        new ScenarioRun(scenario, testbed, plan.holdSeconds(), listener::log)
+                                .run(defaultWorkload);
                 results.add(result);
-                result.summary().forEach(audience::tell);
-                audience.show(result());
-                if (hasFinding()) {
+                result.summary().forEach(listener::log);
+                listener.show(result());
+                if (hasViolation()) {
                     return;
                 }
             }
         }
     }
 
-    private boolean hasFinding() {
-        return results.stream().anyMatch(result -> result.course().finding().isPresent());
+    private boolean hasViolation() {
+        return results.stream().anyMatch(result -> result.milestones().violation().isPresent());
     }
 
     private GameDayResult result() {
-        return new GameDayResult(plan.scenarios(), results, setting);
+        return new GameDayResult(plan.scenarios(), results, environment);
     }
 
-    private void start(Stage stage, Workload usual) throws IOException, InterruptedException {
-        audience.tell("starting " + Stage.names(stage.cluster().nodes().members()));
-        stage.cluster().bringBack();
+    private void start(Testbed testbed, ScenarioWorkload defaultWorkload)
+            throws IOException, InterruptedException {
+        listener.log("starting " + Testbed.names(testbed.cluster().nodes().members()));
+        testbed.cluster().clearFaults();
         try {
-            stage.cluster()
+            testbed.cluster()
                     .await(
                             "the cluster does not serve",
                             () -> {
-                                stage.createTable(stage.operator(), Clients.TABLE, BILLING);
-                                return stage.illness();
+                                testbed.createTable(
+                                        testbed.operator(), MeasuredClients.TABLE, BILLING);
+                                return testbed.healthProblem();
                             });
-        } catch (FindingException e) {
+        } catch (ViolationException e) {
             throw new IOException(e.getMessage(), e);
         }
-        audience.tell("the cluster is healthy, and warms up");
-        try (Clients _ = new Clients(usual, new Timeline())) {
+        listener.log("the cluster is healthy, and warms up");
+        try (MeasuredClients _ = new MeasuredClients(defaultWorkload, new Timeline())) {
             TimeUnit.SECONDS.sleep(Math.min(plan.holdSeconds(), WARM_UP_SECONDS));
         }
     }
 
-    private static String setting(GameDayPlan plan) {
+    private static String environment(GameDayPlan plan) {
         return ("Begun at %s, on one machine with %d processors. Nodes a1, a2, b1 and c1 route and store; memds-a and"
                         + " memds-b run MemDS and GAC. The letter is the zone. A lost region has two other clusters, of three nodes each. The clients make %d calls a second, half of"
                         + " them writes, with up to three attempts each. Faults last %d s at least, except the cold restart.")
                 .formatted(
                         Instant.now().truncatedTo(ChronoUnit.SECONDS),
                         Runtime.getRuntime().availableProcessors(),
-                        Clients.CALLS_PER_SECOND,
+                        MeasuredClients.CALLS_PER_SECOND,
                         plan.holdSeconds());
     }
 }

@@ -6,9 +6,10 @@ import java.util.List;
  * What a game day has come to so far.
  *
  * @param results of the first of the planned scenarios
- * @param setting when and on what it ran, for people
+ * @param environment when and on what it ran, for people
  */
-public record GameDayResult(List<Scenario> planned, List<ScenarioResult> results, String setting) {
+public record GameDayResult(
+        List<Scenario> planned, List<ScenarioResult> results, String environment) {
     public GameDayResult {
         results = List.copyOf(results);
     }

@@ -2,7 +2,7 @@ package dev.stator.tools.gameday;
 
 import static dev.stator.model.plot.Plot.escaped;
 
-import dev.stator.tools.gameday.Entry.Source;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -56,22 +56,25 @@ public final class HtmlReport {
 
     private void addSummary(GameDayResult day) {
         add("p", "verdict " + word(day.isMet()), day.verdict());
-        add("p", "note", day.setting());
+        add("p", "note", day.environment());
         beginTable(
-                Stream.concat(Stream.of("scenario", "verdict"), ScenarioResult.FIGURES.stream())
+                Stream.concat(
+                                Stream.of("scenario", "verdict"),
+                                ScenarioResult.COMMON_CHECKS.stream())
                         .toList());
         for (ScenarioResult result : day.results()) {
             html.append(
-                    "<tr><td><a href=\"#%1$s\">%1$s</a></td>".formatted(result.scenario().word()));
+                    "<tr><td><a href=\"#%1$s\">%1$s</a></td>".formatted(result.scenario().label()));
             add("td", word(result.isMet()), word(result.isMet()));
-            for (Check check : result.checks().subList(0, ScenarioResult.FIGURES.size())) {
+            for (ObjectiveCheck check :
+                    result.checks().subList(0, ScenarioResult.COMMON_CHECKS.size())) {
                 add("td", check.isMet() ? "" : "missed", check.measured());
             }
             html.append("</tr>\n");
         }
         for (Scenario scenario : day.notRun()) {
             html.append("<tr>");
-            add("td", "", scenario.word());
+            add("td", "", scenario.label());
             add("td", "missed", "not run");
             html.append("</tr>\n");
         }
@@ -80,12 +83,12 @@ public final class HtmlReport {
     }
 
     private void addScenario(ScenarioResult result) {
-        html.append("<h2 id=\"%1$s\">%1$s: ".formatted(result.scenario().word()));
+        html.append("<h2 id=\"%1$s\">%1$s: ".formatted(result.scenario().label()));
         add("span", word(result.isMet()), word(result.isMet()));
         html.append("</h2>\n");
-        add("p", "", result.scenario().story());
+        add("p", "", result.scenario().description());
         beginTable(List.of("check", "objective", "measured", "verdict"));
-        for (Check check : result.checks()) {
+        for (ObjectiveCheck check : result.checks()) {
             html.append("<tr>");
             List.of(check.subject(), check.objective(), check.measured())
                     .forEach(text -> add("td", "", text));
@@ -96,8 +99,8 @@ public final class HtmlReport {
         html.append("<div class=\"plots\">\n");
         result.plots().forEach(plot -> html.append(plot.toSvg()));
         html.append("</div>\n");
-        Predicate<Entry> isDetection =
-                entry -> result.course().detection().equals(Optional.of(entry));
+        Predicate<TimelineEntry> isDetection =
+                entry -> result.milestones().detection().equals(Optional.of(entry));
         addTimeline(
                 result.timeline().stream()
                         .filter(isDetection.or(entry -> entry.source() == Source.GAME))
@@ -109,11 +112,11 @@ public final class HtmlReport {
         html.append("</details>\n");
     }
 
-    private void addTimeline(List<Entry> entries, Predicate<Entry> isDetection) {
+    private void addTimeline(List<TimelineEntry> entries, Predicate<TimelineEntry> isDetection) {
         beginTable(List.of("time", "source", "what happened"));
-        for (Entry entry : entries) {
+        for (TimelineEntry entry : entries) {
             html.append(isDetection.test(entry) ? "<tr class=\"marked\">" : "<tr>");
-            add("td", "", Check.seconds(entry.millis()));
+            add("td", "", ObjectiveCheck.seconds(entry.millis()));
             add("td", "", entry.source().name().toLowerCase(Locale.ROOT));
             add("td", "", (isDetection.test(entry) ? "detected: " : "") + entry.text());
             html.append("</tr>\n");

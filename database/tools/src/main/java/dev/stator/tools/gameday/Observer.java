@@ -3,10 +3,10 @@ package dev.stator.tools.gameday;
 import dev.stator.interchange.json.Json;
 import dev.stator.model.admin.ControlCall.Events;
 import dev.stator.model.admin.ControlCall.ListEvents;
-import dev.stator.model.admin.WatchCall.Alarms;
-import dev.stator.model.admin.WatchCall.ListAlarms;
-import dev.stator.tools.cluster.Node;
-import dev.stator.tools.gameday.Entry.Source;
+import dev.stator.model.admin.MonitorCall.Alarms;
+import dev.stator.model.admin.MonitorCall.ListAlarms;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import dev.stator.tools.report.AlarmLines;
 import dev.stator.tools.report.Health;
 import java.io.IOException;
@@ -26,49 +26,49 @@ final class Observer implements AutoCloseable {
     private static final int PERIOD_MILLIS = 500;
 
     /** One thing that Stator reports at present. The key stays the same while it does. */
-    record Report(String key, String kind, String node, String text) {}
+    record Observation(String key, String kind, String node, String text) {}
 
-    interface Question {
-        List<Report> ask() throws IOException, InterruptedException;
+    interface Query {
+        List<Observation> ask() throws IOException, InterruptedException;
     }
 
     private final Timeline timeline;
-    private final Repeaters askers = new Repeaters();
+    private final PeriodicTasks pollers = new PeriodicTasks();
 
     /**
      * Begins to ask. What is reported now is taken as known.
      *
-     * @param ofFault a further question
+     * @param faultQuery a further question
      */
-    Observer(Stage stage, Timeline timeline, Question ofFault)
+    Observer(Testbed testbed, Timeline timeline, Query faultQuery)
             throws IOException, InterruptedException {
         this.timeline = timeline;
-        Connections operator = stage.operator();
-        Map<Source, Question> questions = new EnumMap<>(Source.class);
-        questions.put(Source.HEALTH, () -> problems(operator.health()));
-        questions.put(Source.EVENT, () -> events(operator.askAdmin(new ListEvents())));
-        questions.put(Source.ALARM, () -> alarms(operator.askAdmin(new ListAlarms())));
-        questions.put(Source.READY, () -> readiness(stage.balancer()));
-        questions.put(Source.ADMIN, ofFault);
-        List<Repeaters.Step> steps = new ArrayList<>();
-        for (Map.Entry<Source, Question> each : questions.entrySet()) {
+        ConnectionPool operator = testbed.operator();
+        Map<Source, Query> queries = new EnumMap<>(Source.class);
+        queries.put(Source.HEALTH, () -> problems(operator.health()));
+        queries.put(Source.EVENT, () -> events(operator.askAdmin(new ListEvents())));
+        queries.put(Source.ALARM, () -> alarms(operator.askAdmin(new ListAlarms())));
+        queries.put(Source.READY, () -> readiness(testbed.balancer()));
+        queries.put(Source.ADMIN, faultQuery);
+        List<PeriodicTasks.Task> steps = new ArrayList<>();
+        for (Map.Entry<Source, Query> each : queries.entrySet()) {
             steps.add(step(each.getKey(), each.getValue(), each.getValue().ask()));
         }
-        steps.forEach(step -> askers.start(PERIOD_MILLIS, step));
+        steps.forEach(step -> pollers.start(PERIOD_MILLIS, step));
     }
 
-    private Repeaters.Step step(Source source, Question question, List<Report> before) {
+    private PeriodicTasks.Task step(Source source, Query query, List<Observation> before) {
         Set<String> known = new HashSet<>();
         before.forEach(report -> known.add(report.key()));
         // A node that does not answer hides its alarms for a while; they are not new when it does.
         boolean isState = source == Source.HEALTH || source == Source.READY;
         return () -> {
             try {
-                List<Report> reports = question.ask();
+                List<Observation> reports = query.ask();
                 if (isState) {
-                    known.retainAll(reports.stream().map(Report::key).toList());
+                    known.retainAll(reports.stream().map(Observation::key).toList());
                 }
-                for (Report report : reports) {
+                for (Observation report : reports) {
                     if (known.add(report.key())) {
                         timeline.add(source, report.kind(), report.node(), report.text());
                     }
@@ -79,31 +79,31 @@ final class Observer implements AutoCloseable {
         };
     }
 
-    private static List<Report> problems(Health health) {
+    private static List<Observation> problems(Health health) {
         if (health.isHealthy()) {
-            return List.of(new Report("", "", "", "healthy"));
+            return List.of(new Observation("", "", "", "healthy"));
         }
         return Json.parse(health.asJson()).member("Problems").list().stream()
                 .map(problem -> {
                     String kind = problem.member("Kind").text();
                     String node = problem.member("Node").text();
-                    return new Report(
+                    return new Observation(
                             kind + " " + node, kind, node, problem.member("Message").text());
                 })
                 .toList();
     }
 
-    private static List<Report> events(Events answer) {
+    private static List<Observation> events(Events answer) {
         return answer.events().stream()
-                .map(each -> new Report(each.time() + each.event(), "", "", each.event()))
+                .map(each -> new Observation(each.time() + each.event(), "", "", each.event()))
                 .toList();
     }
 
-    private static List<Report> alarms(Alarms answer) {
+    private static List<Observation> alarms(Alarms answer) {
         return answer.alarms().stream()
                 .map(alarm -> {
                     String title = AlarmLines.title(alarm);
-                    return new Report(
+                    return new Observation(
                             title + alarm.since(),
                             alarm.name(),
                             "",
@@ -112,15 +112,15 @@ final class Observer implements AutoCloseable {
                 .toList();
     }
 
-    private static List<Report> readiness(Balancer balancer) {
-        List<Node> ready = balancer.ready();
+    private static List<Observation> readiness(LoadBalancer balancer) {
+        List<LocalNode> ready = balancer.ready();
         String text =
-                ready.isEmpty() ? "no router is ready" : "ready routers: " + Stage.names(ready);
-        return List.of(new Report(text, "", "", text));
+                ready.isEmpty() ? "no router is ready" : "ready routers: " + Testbed.names(ready);
+        return List.of(new Observation(text, "", "", text));
     }
 
     @Override
     public void close() {
-        askers.close();
+        pollers.close();
     }
 }

@@ -2,10 +2,10 @@ package dev.stator.tools.gameday;
 
 import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.model.admin.GroupCall.ReplicaState;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.cluster.Node;
-import dev.stator.tools.gameday.Entry.Source;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.ViolationException;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -16,17 +16,17 @@ import java.util.List;
 
 /** Some nodes lose their power, and with it what they have not synced. */
 abstract class PowerLoss implements Fault {
-    protected final Stage stage;
-    private List<Node> lost = List.of();
+    protected final Testbed testbed;
+    private List<LocalNode> lost = List.of();
 
-    PowerLoss(Stage stage) {
-        this.stage = stage;
+    PowerLoss(Testbed testbed) {
+        this.testbed = testbed;
     }
 
-    abstract List<Node> choose() throws IOException, InterruptedException;
+    abstract List<LocalNode> choose() throws IOException, InterruptedException;
 
     /** Returns what the loss has done within the cluster; as {@link #evidence}. */
-    abstract String effect(List<Node> lostNodes) throws IOException, InterruptedException;
+    abstract String effect(List<LocalNode> lostNodes) throws IOException, InterruptedException;
 
     @Override
     public void prepare() throws IOException, InterruptedException {
@@ -34,22 +34,22 @@ abstract class PowerLoss implements Fault {
     }
 
     @Override
-    public String begin() throws FindingException, IOException, InterruptedException {
-        stage.cluster().cutPower(lost, true);
-        return "power cut of " + Stage.names(lost);
+    public String begin() throws ViolationException, IOException, InterruptedException {
+        testbed.cluster().cutPower(lost, true);
+        return "power cut of " + Testbed.names(lost);
     }
 
     @Override
     public String evidence() throws IOException, InterruptedException {
-        for (Node node : lost) {
+        for (LocalNode node : lost) {
             if (listens(node)) {
                 throw new IOException(node.name() + " still takes connections");
             }
         }
-        return "%s refuse connections; %s".formatted(Stage.names(lost), effect(lost));
+        return "%s refuse connections; %s".formatted(Testbed.names(lost), effect(lost));
     }
 
-    private static boolean listens(Node node) throws IOException {
+    private static boolean listens(LocalNode node) throws IOException {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(node.endpoint().address());
             return true;
@@ -59,13 +59,13 @@ abstract class PowerLoss implements Fault {
     }
 
     @Override
-    public boolean isShownBy(Entry entry) {
-        return lost.stream().anyMatch(node -> entry.saysAway(node.name()));
+    public boolean isShownBy(TimelineEntry entry) {
+        return lost.stream().anyMatch(node -> entry.reportsDown(node.name()));
     }
 
     @Override
     public String end() throws IOException, InterruptedException {
-        stage.cluster().bringBack();
+        testbed.cluster().clearFaults();
         return "the power returns, and the nodes start";
     }
 
@@ -75,11 +75,11 @@ abstract class PowerLoss implements Fault {
     }
 
     /** Returns the groups that had a member on these nodes; fails if there is none. */
-    private static List<Group> groupsOn(Stage stage, List<Node> nodes)
+    private static List<Group> groupsOn(Testbed testbed, List<LocalNode> nodes)
             throws IOException, InterruptedException {
-        List<String> names = nodes.stream().map(Node::name).toList();
+        List<String> names = nodes.stream().map(LocalNode::name).toList();
         List<Group> groups =
-                stage.groups().stream()
+                testbed.groups().stream()
                         .filter(group ->
                                 group.members().stream()
                                         .anyMatch(member ->
@@ -93,18 +93,18 @@ abstract class PowerLoss implements Fault {
     }
 
     static final class OfRack extends PowerLoss {
-        OfRack(Stage stage) {
-            super(stage);
+        OfRack(Testbed testbed) {
+            super(testbed);
         }
 
         @Override
-        List<Node> choose() {
-            return stage.nodes(place -> place.rack().equals(Stage.FIRST_RACK));
+        List<LocalNode> choose() {
+            return testbed.nodes(spec -> spec.rack().equals(Testbed.FIRST_RACK));
         }
 
         @Override
-        String effect(List<Node> lostNodes) throws IOException, InterruptedException {
-            List<Group> groups = groupsOn(stage, lostNodes);
+        String effect(List<LocalNode> lostNodes) throws IOException, InterruptedException {
+            List<Group> groups = groupsOn(testbed, lostNodes);
             if (!groups.stream()
                     .allMatch(group ->
                             group.members().stream()
@@ -116,20 +116,20 @@ abstract class PowerLoss implements Fault {
     }
 
     static final class OfZone extends PowerLoss {
-        OfZone(Stage stage) {
-            super(stage);
+        OfZone(Testbed testbed) {
+            super(testbed);
         }
 
         @Override
-        List<Node> choose() throws IOException, InterruptedException {
-            String zone = stage.controlPlane().zone();
-            return stage.nodes(place -> place.zone().equals(zone));
+        List<LocalNode> choose() throws IOException, InterruptedException {
+            String zone = testbed.controlPlane().zone();
+            return testbed.nodes(spec -> spec.zone().equals(zone));
         }
 
         @Override
-        String effect(List<Node> lostNodes) throws IOException, InterruptedException {
+        String effect(List<LocalNode> lostNodes) throws IOException, InterruptedException {
             return "%d partitions lack a replica; the control plane has moved to %s"
-                    .formatted(groupsOn(stage, lostNodes).size(), stage.controlPlane().name());
+                    .formatted(groupsOn(testbed, lostNodes).size(), testbed.controlPlane().name());
         }
     }
 
@@ -137,22 +137,24 @@ abstract class PowerLoss implements Fault {
         /** Only the first router has ever been asked for it. */
         private static final String UNUSED_TABLE = "gameday-unused";
 
-        OfMemDs(Stage stage) {
-            super(stage);
+        OfMemDs(Testbed testbed) {
+            super(testbed);
         }
 
         @Override
-        List<Node> choose() throws IOException, InterruptedException {
-            stage.createTable(stage.operator(), UNUSED_TABLE);
-            return stage.memDsNodes();
+        List<LocalNode> choose() throws IOException, InterruptedException {
+            testbed.createTable(testbed.operator(), UNUSED_TABLE);
+            return testbed.memDsNodes();
         }
 
         @Override
-        String effect(List<Node> lostNodes) throws IOException, InterruptedException {
-            Node router = stage.balancer().routers().getLast();
-            byte[] read = Clients.readRequest(UNUSED_TABLE, "any").getBytes(StandardCharsets.UTF_8);
-            WaitingClient.Response response =
-                    stage.operator().use(router, client -> client.call("GetItem", read));
+        String effect(List<LocalNode> lostNodes) throws IOException, InterruptedException {
+            LocalNode router = testbed.balancer().routers().getLast();
+            byte[] read =
+                    MeasuredClients.readRequest(UNUSED_TABLE, "any")
+                            .getBytes(StandardCharsets.UTF_8);
+            BlockingClient.Response response =
+                    testbed.operator().use(router, client -> client.call("GetItem", read));
             if (response.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
                 throw new IOException(
                         router.name()
@@ -164,18 +166,19 @@ abstract class PowerLoss implements Fault {
         }
 
         @Override
-        public boolean isShownBy(Entry entry) {
+        public boolean isShownBy(TimelineEntry entry) {
             return entry.isProblem("NO_MEMDS") || super.isShownBy(entry);
         }
 
         @Override
-        public void checkOver() throws IOException, InterruptedException {
-            stage.operator()
+        public void checkRecovered() throws IOException, InterruptedException {
+            testbed.operator()
                     .use(
-                            stage.balancer().routers().getLast(),
+                            testbed.balancer().routers().getLast(),
                             client ->
                                     client.ask(
-                                            "GetItem", Clients.readRequest(UNUSED_TABLE, "any")));
+                                            "GetItem",
+                                            MeasuredClients.readRequest(UNUSED_TABLE, "any")));
         }
 
         @Override
@@ -186,17 +189,17 @@ abstract class PowerLoss implements Fault {
 
     /** No node is left to report the loss, so the first report comes after the restart. */
     static final class OfAll extends PowerLoss {
-        OfAll(Stage stage) {
-            super(stage);
+        OfAll(Testbed testbed) {
+            super(testbed);
         }
 
         @Override
-        List<Node> choose() {
-            return stage.nodes(_ -> true);
+        List<LocalNode> choose() {
+            return testbed.nodes(_ -> true);
         }
 
         @Override
-        String effect(List<Node> lostNodes) {
+        String effect(List<LocalNode> lostNodes) {
             return "no process of the cluster is left";
         }
 
@@ -206,7 +209,7 @@ abstract class PowerLoss implements Fault {
         }
 
         @Override
-        public boolean isShownBy(Entry entry) {
+        public boolean isShownBy(TimelineEntry entry) {
             return entry.source() == Source.ALARM && entry.kind().equals("NodeWasSilent");
         }
     }

@@ -4,12 +4,12 @@ import dev.stator.interchange.json.Json;
 import dev.stator.model.admin.ReplicationCall.ListReplication;
 import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.admin.ReplicationCall.State;
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.cluster.Node;
-import dev.stator.tools.cluster.Place;
-import dev.stator.tools.gameday.Failover.Region;
-import dev.stator.tools.gameday.Observer.Report;
-import dev.stator.tools.gameday.ScenarioResult.Further;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.NodeSpec;
+import dev.stator.tools.cluster.ViolationException;
+import dev.stator.tools.gameday.FailoverWorkload.Region;
+import dev.stator.tools.gameday.Observer.Observation;
+import dev.stator.tools.gameday.ScenarioResult.FaultResults;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -32,13 +32,14 @@ import java.util.stream.Stream;
 final class RegionLoss implements Fault {
     private static final String HOME = "us-east-1";
     private static final String STANDBY = "eu-west-1";
-    private static final List<String> ROLES = List.of(Stage.ROUTER, Stage.MEMDS, "storage");
+    private static final List<String> ROLES = List.of(Testbed.ROUTER, Testbed.MEMDS, "storage");
 
-    static final List<Place> PLACES =
+    static final List<NodeSpec> NODES =
             Stream.of(STANDBY, HOME)
                     .flatMap(region ->
                             Stream.of("a", "b", "c")
-                                    .map(zone -> new Place(region + zone, zone, "", ROLES, region)))
+                                    .map(zone ->
+                                            new NodeSpec(region + zone, zone, "", ROLES, region)))
                     .toList();
 
     private static final int CUT_OFF_MILLIS = 1_000;
@@ -46,14 +47,14 @@ final class RegionLoss implements Fault {
     private static final int WARM_UP_WRITES = 100;
     private static final int KEYS_NAMED_MAX = 100;
 
-    private final Stage stage;
+    private final Testbed testbed;
     private final Timeline timeline;
     private final Consumer<String> note;
-    private final Balancer homeRouters;
+    private final LoadBalancer homeRouters;
     private final Region home;
     private final Region standby;
     private final RegionWrites writes = new RegionWrites();
-    private final Failover clients;
+    private final FailoverWorkload clients;
 
     /** The writes that the surviving region lacked at the return, and still lacks. */
     private final Deque<Integer> pending = new ArrayDeque<>();
@@ -61,56 +62,56 @@ final class RegionLoss implements Fault {
     /** The others of them, with the time from their acknowledgement until they were found. */
     private final Map<Integer, Long> delayMillis = new TreeMap<>();
 
-    RegionLoss(Stage stage, Timeline timeline, Consumer<String> note) {
-        this.stage = stage;
+    RegionLoss(Testbed testbed, Timeline timeline, Consumer<String> note) {
+        this.testbed = testbed;
         this.timeline = timeline;
         this.note = note;
-        homeRouters = Balancer.of(stage.cluster(), HOME);
-        home = new Region(HOME, new Connections(homeRouters));
-        standby = new Region(STANDBY, new Connections(stage.balancer()));
-        clients = new Failover(home, standby, writes, timeline);
+        homeRouters = LoadBalancer.of(testbed.cluster(), HOME);
+        home = new Region(HOME, new ConnectionPool(homeRouters));
+        standby = new Region(STANDBY, new ConnectionPool(testbed.balancer()));
+        clients = new FailoverWorkload(home, standby, writes, timeline);
     }
 
     @Override
     public void prepare() throws IOException, InterruptedException {
         if (describe(standby).member("Replicas").list().isEmpty()) {
-            stage.operator()
+            testbed.operator()
                     .ask(
                             "UpdateTable",
                             "{\"TableName\":\"%s\",\"ReplicaUpdates\":[{\"Create\":{\"RegionName\":\"%s\"}}]}"
-                                    .formatted(Clients.TABLE, HOME));
+                                    .formatted(MeasuredClients.TABLE, HOME));
         }
-        checkOver();
+        checkRecovered();
         for (int i = 0; i < WARM_UP_WRITES; i++) {
-            home.connections().ask("PutItem", Clients.writeRequest("warm-up", i, ""));
+            home.connections().ask("PutItem", MeasuredClients.writeRequest("warm-up", i, ""));
         }
     }
 
     private static Json describe(Region region) throws IOException, InterruptedException {
         return region.connections()
-                .ask("DescribeTable", "{\"TableName\":\"%s\"}".formatted(Clients.TABLE))
+                .ask("DescribeTable", "{\"TableName\":\"%s\"}".formatted(MeasuredClients.TABLE))
                 .member("Table");
     }
 
     @Override
-    public Optional<Workload> workload() {
+    public Optional<ScenarioWorkload> workload() {
         return Optional.of(clients);
     }
 
     @Override
-    public String begin() throws FindingException, IOException, InterruptedException {
-        List<Node> lost = homeRouters.routers();
-        for (Node node : lost) {
-            for (Node other : stage.balancer().routers()) {
-                stage.cluster().network().cut(node.number(), other.number());
-                stage.cluster().network().cut(other.number(), node.number());
+    public String begin() throws ViolationException, IOException, InterruptedException {
+        List<LocalNode> lost = homeRouters.routers();
+        for (LocalNode node : lost) {
+            for (LocalNode other : testbed.balancer().routers()) {
+                testbed.cluster().network().cut(node.number(), other.number());
+                testbed.cluster().network().cut(other.number(), node.number());
             }
         }
         note.accept("the link between the regions is cut");
         TimeUnit.MILLISECONDS.sleep(CUT_OFF_MILLIS);
         clients.homeIsLost();
-        stage.cluster().cutPower(lost, true);
-        return "power cut of " + Stage.names(lost);
+        testbed.cluster().cutPower(lost, true);
+        return "power cut of " + Testbed.names(lost);
     }
 
     @Override
@@ -122,19 +123,20 @@ final class RegionLoss implements Fault {
     }
 
     @Override
-    public List<Report> reports() throws IOException, InterruptedException {
-        return peers(standby).stream()
-                .filter(peer -> peer.state() == State.UNREACHABLE)
-                .map(peer ->
-                        new Report(
-                                peer.region(),
+    public List<Observation> reports() throws IOException, InterruptedException {
+        return remoteRegions(standby).stream()
+                .filter(remote -> remote.state() == State.UNREACHABLE)
+                .map(remote ->
+                        new Observation(
+                                remote.region(),
                                 "",
                                 "",
-                                "replication: %s is unreachable".formatted(peer.region())))
+                                "replication: %s is unreachable".formatted(remote.region())))
                 .toList();
     }
 
-    private static List<PeerRegion> peers(Region region) throws IOException, InterruptedException {
+    private static List<PeerRegion> remoteRegions(Region region)
+            throws IOException, InterruptedException {
         return region
                 .connections()
                 .askAdmin(new ListReplication(Optional.empty()))
@@ -146,16 +148,16 @@ final class RegionLoss implements Fault {
 
     @Override
     public String end() throws IOException, InterruptedException {
-        pending.addAll(writes.missing(HOME, Clients.numbers(stage.operator())));
-        stage.cluster().bringBack();
+        pending.addAll(writes.missing(HOME, MeasuredClients.numbers(testbed.operator())));
+        testbed.cluster().clearFaults();
         return "the region returns; %s lacks %d of its writes".formatted(STANDBY, pending.size());
     }
 
     @Override
-    public void checkOver() throws IOException, InterruptedException {
+    public void checkRecovered() throws IOException, InterruptedException {
         while (!pending.isEmpty()) {
             int number = pending.getFirst();
-            if (!writes.isKept(number, Failover.numberAt(standby, number))) {
+            if (!writes.isKept(number, FailoverWorkload.numberAt(standby, number))) {
                 throw new IOException(
                         "%s still lacks %s".formatted(STANDBY, RegionWrites.key(number)));
             }
@@ -164,7 +166,7 @@ final class RegionLoss implements Fault {
                     timeline.nowMillis() - writes.acknowledgedMillis(number));
         }
         for (Region region : List.of(standby, home)) {
-            List<State> states = peers(region).stream().map(PeerRegion::state).toList();
+            List<State> states = remoteRegions(region).stream().map(PeerRegion::state).toList();
             if (!states.equals(List.of(State.ACTIVE))
                     || !describe(region).member("TableStatus").text().equals("ACTIVE")) {
                 throw new IOException(
@@ -178,9 +180,9 @@ final class RegionLoss implements Fault {
     }
 
     @Override
-    public Further finish(long endMillis) throws IOException, InterruptedException {
-        Map<String, Integer> atHome = Clients.numbers(home.connections());
-        Map<String, Integer> atStandby = Clients.numbers(standby.connections());
+    public FaultResults finish(long endMillis) throws IOException, InterruptedException {
+        Map<String, Integer> atHome = MeasuredClients.numbers(home.connections());
+        Map<String, Integer> atStandby = MeasuredClients.numbers(standby.connections());
         List<String> differing =
                 Stream.concat(atHome.keySet().stream(), atStandby.keySet().stream())
                         .distinct()
@@ -191,9 +193,9 @@ final class RegionLoss implements Fault {
         }
         List<Integer> overtaken = writes.overtaken();
         delayMillis.keySet().removeAll(Set.copyOf(overtaken));
-        List<Check> checks =
+        List<ObjectiveCheck> checks =
                 List.of(
-                        Check.ofTime(
+                        ObjectiveCheck.ofTime(
                                 "time to fail over",
                                 FAILOVER_SECONDS_MAX,
                                 clients.failoverMillis()),
@@ -203,17 +205,17 @@ final class RegionLoss implements Fault {
                                 "writes that arrived after the return", keys(delayMillis.keySet())),
                         reported("their delay", delays()),
                         reported("writes overwritten before they arrived", keys(overtaken)),
-                        new Check(
+                        new ObjectiveCheck(
                                 "the regions converge",
                                 "equal items",
                                 atHome.size() + " equal items",
                                 true));
         checks.forEach(check -> note.accept(check.subject() + ": " + check.measured()));
-        return new Further(checks, List.of());
+        return new FaultResults(checks, List.of());
     }
 
-    private static Check reported(String subject, String measured) {
-        return new Check(subject, "any", measured, true);
+    private static ObjectiveCheck reported(String subject, String measured) {
+        return new ObjectiveCheck(subject, "any", measured, true);
     }
 
     private String delays() {
@@ -221,7 +223,9 @@ final class RegionLoss implements Fault {
                 delayMillis.values().stream().mapToLong(Long::longValue).summaryStatistics();
         return all.getCount() == 0
                 ? "none"
-                : Check.seconds(all.getMin()) + " to " + Check.seconds(all.getMax());
+                : ObjectiveCheck.seconds(all.getMin())
+                        + " to "
+                        + ObjectiveCheck.seconds(all.getMax());
     }
 
     private static String keys(Collection<Integer> numbers) {

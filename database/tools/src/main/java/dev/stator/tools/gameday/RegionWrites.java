@@ -1,6 +1,6 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.tools.gameday.ScenarioResult.Writes;
+import dev.stator.tools.gameday.ScenarioResult.WriteCounts;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -139,7 +139,7 @@ final class RegionWrites {
         return lost.stream().boxed().toList();
     }
 
-    synchronized Writes counts() {
-        return new Writes(acknowledged.size(), lost.cardinality());
+    synchronized WriteCounts counts() {
+        return new WriteCounts(acknowledged.size(), lost.cardinality());
     }
 }

@@ -1,10 +1,10 @@
 package dev.stator.tools.gameday;
 
 import dev.stator.interchange.json.Json;
-import dev.stator.model.admin.WatchCall.DescribeAvailability;
-import dev.stator.tools.gameday.Entry.Source;
-import dev.stator.tools.gameday.Observer.Report;
-import dev.stator.tools.gameday.ScenarioResult.Further;
+import dev.stator.model.admin.MonitorCall.DescribeAvailability;
+import dev.stator.tools.gameday.Observer.Observation;
+import dev.stator.tools.gameday.ScenarioResult.FaultResults;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -26,22 +26,22 @@ final class RetryStorm implements Fault {
     private static final int ITEMS_OF_BATCH = 25;
     private static final int KEYS = 10_000;
 
-    private final Stage stage;
+    private final Testbed testbed;
     private final Timeline timeline;
     private final Flood flood;
-    private final Connections connections;
+    private final ConnectionPool connections;
     private long grownSecond;
 
-    RetryStorm(Stage stage, Timeline timeline) {
-        this.stage = stage;
+    RetryStorm(Testbed testbed, Timeline timeline) {
+        this.testbed = testbed;
         this.timeline = timeline;
         flood = new Flood(timeline);
-        connections = new Connections(stage.balancer(), ACCOUNT, TIMEOUT_SECONDS);
+        connections = new ConnectionPool(testbed.balancer(), ACCOUNT, TIMEOUT_SECONDS);
     }
 
     @Override
     public void prepare() throws IOException, InterruptedException {
-        stage.createTable(connections, TABLE);
+        testbed.createTable(connections, TABLE);
     }
 
     @Override
@@ -68,7 +68,7 @@ final class RetryStorm implements Fault {
     }
 
     @Override
-    public List<Report> reports() throws IOException, InterruptedException {
+    public List<Observation> reports() throws IOException, InterruptedException {
         DescribeAvailability call =
                 new DescribeAvailability(
                         Optional.empty(),
@@ -79,11 +79,11 @@ final class RetryStorm implements Fault {
                         TABLE,
                         "",
                         0);
-        long failed = stage.operator().askAdmin(call).total().writes().failed();
+        long failed = testbed.operator().askAdmin(call).total().writes().failed();
         return failed == 0
                 ? List.of()
                 : List.of(
-                        new Report(
+                        new Observation(
                                 TABLE,
                                 "",
                                 "",
@@ -114,13 +114,13 @@ final class RetryStorm implements Fault {
     }
 
     @Override
-    public void checkOver() throws IOException, InterruptedException {
+    public void checkRecovered() throws IOException, InterruptedException {
         writeBatch();
     }
 
     @Override
-    public Further finish(long endMillis) {
-        return new Further(List.of(), List.of(flood.plot("Batches of the storm", endMillis)));
+    public FaultResults finish(long endMillis) {
+        return new FaultResults(List.of(), List.of(flood.plot("Batches of the storm", endMillis)));
     }
 
     @Override

@@ -33,24 +33,24 @@ public enum Scenario {
             "One of the two regions of a global table loses its link and then its power. The clients fail over, and back.",
             new Objectives(20, 2, 60, 99.9));
 
-    private final String story;
+    private final String description;
 
     @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
     private final Objectives objectives;
 
-    Scenario(String story, Objectives objectives) {
-        this.story = story;
+    Scenario(String description, Objectives objectives) {
+        this.description = description;
         this.objectives = objectives;
     }
 
     /** Returns the name by which users choose it. */
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns in one sentence what is done. */
-    public String story() {
-        return story;
+    public String description() {
+        return description;
     }
 
     /** Returns whether it needs two clusters in place of the usual one. */

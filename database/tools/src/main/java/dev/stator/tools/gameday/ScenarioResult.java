@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** What one scenario came to, and the verdict on it. */
 public final class ScenarioResult {
     /** The subjects of the checks that every scenario has and that the summaries show. */
-    static final List<String> FIGURES =
+    static final List<String> COMMON_CHECKS =
             List.of(
                     "time to detect",
                     "disruption",
@@ -20,18 +20,18 @@ public final class ScenarioResult {
                     "lost writes");
 
     /** Of the acknowledged writes of the whole day, so many were missing in a read. */
-    record Writes(int acknowledged, int lost) {}
+    record WriteCounts(int acknowledged, int lost) {}
 
     /** The checks and plots of one fault alone. */
-    record Further(List<Check> checks, List<Plot> plots) {
-        static final Further NONE = new Further(List.of(), List.of());
+    record FaultResults(List<ObjectiveCheck> checks, List<Plot> plots) {
+        static final FaultResults NONE = new FaultResults(List.of(), List.of());
     }
 
     private final Scenario scenario;
-    private final Course course;
-    private final Calls calls;
-    private final List<Entry> timeline;
-    private final List<Check> checks = new ArrayList<>();
+    private final Milestones milestones;
+    private final CallHistory calls;
+    private final List<TimelineEntry> timeline;
+    private final List<ObjectiveCheck> checks = new ArrayList<>();
     private final List<Plot> plots = new ArrayList<>();
 
     /**
@@ -39,89 +39,100 @@ public final class ScenarioResult {
      */
     ScenarioResult(
             Scenario scenario,
-            Course course,
-            Calls calls,
-            Optional<Writes> writes,
-            Further further,
-            List<Entry> timeline) {
+            Milestones milestones,
+            CallHistory calls,
+            Optional<WriteCounts> writes,
+            FaultResults faultResults,
+            List<TimelineEntry> timeline) {
         this.scenario = scenario;
-        this.course = course;
+        this.milestones = milestones;
         this.calls = calls;
         this.timeline = timeline;
         Objectives objectives = scenario.objectives();
-        checks.add(Check.ofTime(FIGURES.get(0), objectives.detectSeconds(), course.detectMillis()));
         checks.add(
-                Check.ofTime(
-                        FIGURES.get(1),
+                ObjectiveCheck.ofTime(
+                        COMMON_CHECKS.get(0),
+                        objectives.detectSeconds(),
+                        milestones.detectMillis()));
+        checks.add(
+                ObjectiveCheck.ofTime(
+                        COMMON_CHECKS.get(1),
                         objectives.disruptionSeconds(),
                         OptionalLong.of(calls.disruptionMillis())));
         checks.add(
-                Check.ofTime(FIGURES.get(2), objectives.recoverSeconds(), course.recoverMillis()));
+                ObjectiveCheck.ofTime(
+                        COMMON_CHECKS.get(2),
+                        objectives.recoverSeconds(),
+                        milestones.recoverMillis()));
         checks.add(success(objectives.successPercent()));
         checks.add(
-                new Check(
-                        FIGURES.get(4),
+                new ObjectiveCheck(
+                        COMMON_CHECKS.get(4),
                         "none",
                         writes.map(it -> it.lost() + " of " + it.acknowledged())
                                 .orElse("not checked"),
                         writes.filter(it -> it.acknowledged() > 0 && it.lost() == 0).isPresent()));
-        checks.addAll(further.checks());
+        checks.addAll(faultResults.checks());
         checks.add(
-                new Check(
+                new ObjectiveCheck(
                         "the fault took effect",
                         "shown",
-                        course.evidence().orElse("not shown"),
-                        course.evidence().isPresent()));
-        course.finding()
-                .ifPresent(finding ->
-                        checks.add(new Check("the scenario", "runs to its end", finding, false)));
-        addPlots(further.plots());
+                        milestones.evidence().orElse("not shown"),
+                        milestones.evidence().isPresent()));
+        milestones
+                .violation()
+                .ifPresent(violation ->
+                        checks.add(
+                                new ObjectiveCheck(
+                                        "the scenario", "runs to its end", violation, false)));
+        addPlots(faultResults.plots());
     }
 
-    private Check success(double percentMin) {
-        long succeeded = calls.count(Call::succeeded);
+    private ObjectiveCheck success(double percentMin) {
+        long succeeded = calls.count(ClientCall::succeeded);
         int all = calls.all().size();
-        return new Check(
-                FIGURES.get(3),
+        return new ObjectiveCheck(
+                COMMON_CHECKS.get(3),
                 percentMin > 0 ? "at least " + percentMin + " %" : "some",
                 succeeded + " of " + all,
                 succeeded > 0 && succeeded * 1_000 >= Math.round(percentMin * 10) * all);
     }
 
-    private void addPlots(List<Plot> further) {
+    private void addPlots(List<Plot> faultPlots) {
         plots.add(
                 new Plot("Calls of the clients", "calls a second")
                         .line(
                                 "needed a retry",
                                 Pen.OFFERED,
                                 calls.countBySecond(call -> call.attempts() > 1))
-                        .line("succeeded", Pen.SERVED, calls.countBySecond(Call::succeeded))
+                        .line("succeeded", Pen.SERVED, calls.countBySecond(ClientCall::succeeded))
                         .line("failed", Pen.OTHER, calls.countBySecond(call -> !call.succeeded())));
         plots.add(
                 new Plot("Latency of the clients, with retries", "milliseconds")
                         .line("median", Pen.SERVED, calls.latencyBySecond(0.5))
                         .line("slowest", Pen.OTHER, calls.latencyBySecond(1))
-                        .limit("disrupted above", (double) Call.SLOW_MILLIS));
-        plots.addAll(further);
-        course.faultMillis()
+                        .limit("disrupted above", (double) ClientCall.SLOW_MILLIS));
+        plots.addAll(faultPlots);
+        milestones
+                .faultMillis()
                 .ifPresent(from ->
                         plots.forEach(plot ->
                                 plot.shade(
                                         from / 1e3,
-                                        course.repairMillis().orElse(Long.MAX_VALUE) / 1e3)));
+                                        milestones.repairMillis().orElse(Long.MAX_VALUE) / 1e3)));
     }
 
     public Scenario scenario() {
         return scenario;
     }
 
-    /** Returns those of {@link #FIGURES} first. */
-    public List<Check> checks() {
+    /** Returns those of {@link #COMMON_CHECKS} first. */
+    public List<ObjectiveCheck> checks() {
         return List.copyOf(checks);
     }
 
     public boolean isMet() {
-        return checks.stream().allMatch(Check::isMet);
+        return checks.stream().allMatch(ObjectiveCheck::isMet);
     }
 
     /** Returns the figures in one line, and a line for each objective that was missed. */
@@ -130,10 +141,10 @@ public final class ScenarioResult {
         lines.add(
                 "%s: %s; %s"
                         .formatted(
-                                scenario.word(),
+                                scenario.label(),
                                 isMet() ? "met" : "MISSED",
                                 checks.stream()
-                                        .limit(FIGURES.size())
+                                        .limit(COMMON_CHECKS.size())
                                         .map(check -> check.subject() + " " + check.measured())
                                         .collect(Collectors.joining(", "))));
         checks.stream()
@@ -148,15 +159,15 @@ public final class ScenarioResult {
         return lines;
     }
 
-    Course course() {
-        return course;
+    Milestones milestones() {
+        return milestones;
     }
 
     List<Plot> plots() {
         return plots;
     }
 
-    List<Entry> timeline() {
+    List<TimelineEntry> timeline() {
         return timeline;
     }
 }

@@ -1,9 +1,9 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.gameday.Entry.Source;
-import dev.stator.tools.gameday.ScenarioResult.Further;
-import dev.stator.tools.gameday.ScenarioResult.Writes;
+import dev.stator.tools.cluster.ViolationException;
+import dev.stator.tools.gameday.ScenarioResult.FaultResults;
+import dev.stator.tools.gameday.ScenarioResult.WriteCounts;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -13,104 +13,106 @@ import java.util.function.Consumer;
 
 /** One scenario: a calm time, the fault, its end, the recovery, a calm time, and the checks. */
 final class ScenarioRun {
-    private static final int CALM_SECONDS = 4;
+    private static final int STEADY_SECONDS = 4;
 
     /** A node gets its leaderships back from ten seconds after its return. */
-    private static final int HAND_BACK_SECONDS = 12;
+    private static final int LEADER_RETURN_SECONDS = 12;
 
     /** A fault waits for its detection for so many times the objective. */
-    private static final int PATIENCE = 2;
+    private static final int DETECTION_TIMEOUT_FACTOR = 2;
 
     /** A step that is repeated while it throws an IOException. */
-    private interface Step {
+    private interface RetriedStep {
         void run() throws IOException, InterruptedException;
     }
 
     private final Scenario scenario;
-    private final Stage stage;
+    private final Testbed testbed;
     private final int holdSeconds;
     private final Consumer<String> log;
     private final Timeline timeline = new Timeline();
     private OptionalLong faultMillis = OptionalLong.empty();
     private OptionalLong repairMillis = OptionalLong.empty();
-    private OptionalLong wholeMillis = OptionalLong.empty();
+    private OptionalLong healthyMillis = OptionalLong.empty();
     private Optional<String> evidence = Optional.empty();
-    private Calls calls = new Calls(List.of());
-    private Optional<Writes> writes = Optional.empty();
-    private Further further = Further.NONE;
+    private CallHistory calls = new CallHistory(List.of());
+    private Optional<WriteCounts> writes = Optional.empty();
+    private FaultResults faultResults = FaultResults.NONE;
 
-    ScenarioRun(Scenario scenario, Stage stage, int holdSeconds, Consumer<String> log) {
+    ScenarioRun(Scenario scenario, Testbed testbed, int holdSeconds, Consumer<String> log) {
         this.scenario = scenario;
-        this.stage = stage;
+        this.testbed = testbed;
         this.holdSeconds = holdSeconds;
         this.log = log;
     }
 
     /** After a result with a finding, the state of the cluster is not known. */
-    ScenarioResult run(Workload usual) throws InterruptedException {
-        Optional<String> finding = Optional.empty();
+    ScenarioResult run(ScenarioWorkload defaultWorkload) throws InterruptedException {
+        Optional<String> violation = Optional.empty();
         try (Fault fault = fault()) {
-            Workload workload = fault.workload().orElse(usual);
+            ScenarioWorkload workload = fault.workload().orElse(defaultWorkload);
             try {
-                repeat("the scenario cannot be prepared", fault::prepare);
-                stage.cluster().await("the cluster is not healthy", stage::illness);
+                retry("the scenario cannot be prepared", fault::prepare);
+                testbed.cluster().await("the cluster is not healthy", testbed::healthProblem);
                 measure(fault, workload);
                 long endMillis = calls.all().getLast().dueMillis();
-                repeat("the scenario cannot be ended", () -> further = fault.finish(endMillis));
-                repeat(
+                retry("the scenario cannot be ended", () -> faultResults = fault.finish(endMillis));
+                retry(
                         "the table cannot be read",
                         () -> writes = Optional.of(workload.check(this::note)));
-            } catch (FindingException | IOException e) {
-                finding = Optional.of(String.valueOf(e.getMessage()));
-                note(finding.get());
+            } catch (ViolationException | IOException e) {
+                violation = Optional.of(String.valueOf(e.getMessage()));
+                note(violation.get());
             }
-            Course course =
-                    new Course(
+            Milestones milestones =
+                    new Milestones(
                             faultMillis,
                             evidence,
                             detection(fault),
                             repairMillis,
-                            wholeMillis,
-                            finding);
-            return new ScenarioResult(scenario, course, calls, writes, further, timeline.entries());
+                            healthyMillis,
+                            violation);
+            return new ScenarioResult(
+                    scenario, milestones, calls, writes, faultResults, timeline.entries());
         }
     }
 
     private Fault fault() {
         return switch (scenario) {
-            case RACK_LOST -> new PowerLoss.OfRack(stage);
-            case ZONE_LOST -> new PowerLoss.OfZone(stage);
-            case MEMDS_LOST -> new PowerLoss.OfMemDs(stage);
-            case GAC_LOST -> new GacLoss(stage, timeline);
-            case ARCHIVE_AWAY -> new ArchiveOutage(stage);
-            case SLOW_DISK -> new DiskSlowdown(stage);
-            case HOT_KEY -> new HotKey(stage, timeline);
-            case RETRY_STORM -> new RetryStorm(stage, timeline);
-            case COLD_RESTART -> new PowerLoss.OfAll(stage);
-            case REGION_LOST -> new RegionLoss(stage, timeline, this::note);
+            case RACK_LOST -> new PowerLoss.OfRack(testbed);
+            case ZONE_LOST -> new PowerLoss.OfZone(testbed);
+            case MEMDS_LOST -> new PowerLoss.OfMemDs(testbed);
+            case GAC_LOST -> new GacLoss(testbed, timeline);
+            case ARCHIVE_AWAY -> new ArchiveOutage(testbed);
+            case SLOW_DISK -> new DiskSlowdown(testbed);
+            case HOT_KEY -> new HotKeyFault(testbed, timeline);
+            case RETRY_STORM -> new RetryStorm(testbed, timeline);
+            case COLD_RESTART -> new PowerLoss.OfAll(testbed);
+            case REGION_LOST -> new RegionLoss(testbed, timeline, this::note);
         };
     }
 
-    private void measure(Fault fault, Workload workload)
-            throws FindingException, IOException, InterruptedException {
-        try (Observer _ = new Observer(stage, timeline, fault::reports)) {
+    private void measure(Fault fault, ScenarioWorkload workload)
+            throws ViolationException, IOException, InterruptedException {
+        try (Observer _ = new Observer(testbed, timeline, fault::reports)) {
             timeline.restart();
-            Clients clients = new Clients(workload, timeline);
+            MeasuredClients clients = new MeasuredClients(workload, timeline);
             try (clients) {
-                play(fault);
+                injectAndRecover(fault);
             } finally {
                 calls = clients.calls();
             }
         }
     }
 
-    private void play(Fault fault) throws FindingException, IOException, InterruptedException {
-        fault.lead();
-        TimeUnit.SECONDS.sleep(CALM_SECONDS);
+    private void injectAndRecover(Fault fault)
+            throws ViolationException, IOException, InterruptedException {
+        fault.startClients();
+        TimeUnit.SECONDS.sleep(STEADY_SECONDS);
         long beganMillis = timeline.nowMillis();
         note(fault.begin());
         faultMillis = OptionalLong.of(beganMillis);
-        repeat("the fault takes no effect", () -> evidence = Optional.of(fault.evidence()));
+        retry("the fault takes no effect", () -> evidence = Optional.of(fault.evidence()));
         note("in effect: " + evidence.orElseThrow());
         if (fault.isHeld()) {
             awaitDetection(fault);
@@ -118,39 +120,41 @@ final class ScenarioRun {
         }
         repairMillis = OptionalLong.of(timeline.nowMillis());
         note(fault.end());
-        stage.cluster()
+        testbed.cluster()
                 .await(
                         "the cluster does not recover",
                         () -> {
-                            fault.checkOver();
-                            return stage.illness();
+                            fault.checkRecovered();
+                            return testbed.healthProblem();
                         });
-        wholeMillis = OptionalLong.of(timeline.nowMillis());
+        healthyMillis = OptionalLong.of(timeline.nowMillis());
         note("the cluster is healthy");
         awaitDetection(fault);
         TimeUnit.SECONDS.sleep(
-                Math.min(holdSeconds, fault.movesLeaders() ? HAND_BACK_SECONDS : CALM_SECONDS));
+                Math.min(
+                        holdSeconds,
+                        fault.movesLeaders() ? LEADER_RETURN_SECONDS : STEADY_SECONDS));
     }
 
     private void awaitDetection(Fault fault) throws InterruptedException {
         long endMillis =
                 faultMillis.orElseThrow()
-                        + PATIENCE * 1_000L * scenario.objectives().detectSeconds();
+                        + DETECTION_TIMEOUT_FACTOR * 1_000L * scenario.objectives().detectSeconds();
         while (detection(fault).isEmpty() && timeline.nowMillis() < endMillis) {
             TimeUnit.MILLISECONDS.sleep(100);
         }
     }
 
-    private Optional<Entry> detection(Fault fault) {
+    private Optional<TimelineEntry> detection(Fault fault) {
         return timeline.entries().stream()
                 .filter(entry -> entry.millis() >= faultMillis.orElse(Long.MAX_VALUE))
                 .filter(fault::isShownBy)
                 .findFirst();
     }
 
-    private void repeat(String otherwise, Step step)
-            throws FindingException, IOException, InterruptedException {
-        stage.cluster()
+    private void retry(String otherwise, RetriedStep step)
+            throws ViolationException, IOException, InterruptedException {
+        testbed.cluster()
                 .await(
                         otherwise,
                         () -> {
@@ -161,6 +165,6 @@ final class ScenarioRun {
 
     private void note(String text) {
         timeline.add(Source.GAME, text);
-        log.accept(scenario.word() + ": " + text);
+        log.accept(scenario.label() + ": " + text);
     }
 }

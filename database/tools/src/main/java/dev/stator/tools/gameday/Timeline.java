@@ -1,6 +1,6 @@
 package dev.stator.tools.gameday;
 
-import dev.stator.tools.gameday.Entry.Source;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +11,7 @@ final class Timeline {
     static final int ENTRIES_MAX = 1_000;
 
     private volatile long beganNanos = System.nanoTime();
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<TimelineEntry> entries = new ArrayList<>();
 
     /** Sets the clock to zero, and forgets what happened before. */
     synchronized void restart() {
@@ -29,14 +29,14 @@ final class Timeline {
 
     synchronized void add(Source source, String kind, String node, String text) {
         if (entries.size() < ENTRIES_MAX || source == Source.GAME) {
-            entries.add(new Entry(nowMillis(), source, kind, node, text));
+            entries.add(new TimelineEntry(nowMillis(), source, kind, node, text));
         }
         if (entries.size() == ENTRIES_MAX) {
             add(Source.GAME, "further reports of Stator are left out");
         }
     }
 
-    synchronized List<Entry> entries() {
+    synchronized List<TimelineEntry> entries() {
         return List.copyOf(entries);
     }
 }

@@ -2,7 +2,7 @@ package dev.stator.tools.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.stator.tools.client.Answer;
+import dev.stator.tools.client.ResponseParser;
 import org.jspecify.annotations.Nullable;
 
 /** Whether an answer is right, as far as can be told at little cost. Owned by one thread. */
@@ -16,8 +16,8 @@ final class AnswerCheck {
     private final byte[] keyText = new byte[RequestTemplate.KEY_LENGTH];
 
     /** The type of the error; null if the answer is right. */
-    @Nullable String errorOf(Operation operation, long key, Answer answer) {
-        if (!answer.hasSoundBody()) {
+    @Nullable String errorOf(Operation operation, long key, ResponseParser answer) {
+        if (!answer.hasIntactBody()) {
             return "WrongChecksum";
         }
         if (answer.status() != OK) {
@@ -42,7 +42,7 @@ final class AnswerCheck {
         };
     }
 
-    private boolean isOf(long key, Answer answer) {
+    private boolean isOf(long key, ResponseParser answer) {
         RequestTemplate.writeKey(key, keyText, 0);
         return answer.contains(keyText, keyText.length);
     }

@@ -2,7 +2,7 @@ package dev.stator.tools.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.stator.tools.load.Tables.Form;
+import dev.stator.tools.load.TableSpec.Form;
 import java.util.BitSet;
 
 /**
@@ -39,12 +39,12 @@ final class Batches extends RequestSource {
         }
     }
 
-    Batches(Tables tables, Form form, Range range) {
+    Batches(TableSpec tables, Form form, Range range) {
         this.collections = form == Form.COLLECTIONS;
         this.range = range;
 
         this.values = tables.values();
-        this.element = ItemForm.putRequest(tables, collections);
+        this.element = BenchItems.putRequest(tables, collections);
         byte[] head = ("{\"RequestItems\":{\"" + tables.name(form) + "\":[").getBytes(US_ASCII);
         this.headLength = head.length;
         this.body = new byte[head.length + BATCH_ITEMS * element.length() + TAIL.length];
@@ -53,10 +53,10 @@ final class Batches extends RequestSource {
     }
 
     /** Where the item with that index goes. */
-    static RequestTemplate.Place place(long item, boolean collections) {
+    static RequestTemplate.Keys keysOf(long item, boolean collections) {
         return collections
-                ? new RequestTemplate.Place(item / COLLECTION_SIZE, (int) (item % COLLECTION_SIZE))
-                : new RequestTemplate.Place(item, 0);
+                ? new RequestTemplate.Keys(item / COLLECTION_SIZE, (int) (item % COLLECTION_SIZE))
+                : new RequestTemplate.Keys(item, 0);
     }
 
     boolean isWritten() {
@@ -80,7 +80,7 @@ final class Batches extends RequestSource {
         int offset = headLength;
         for (long item = first; item < Math.min(range.to(), first + BATCH_ITEMS); item++) {
             element.fill(
-                    body, offset, place(item, collections), values, ItemForm.loadedValues(item));
+                    body, offset, keysOf(item, collections), values, BenchItems.loadedValues(item));
             offset += element.length();
         }
         // The tail takes the place of the last comma.

@@ -23,7 +23,7 @@ public final class BenchClient implements AutoCloseable {
     private final List<ClientLoop> loops;
     private final List<Endpoint> endpoints;
     private final Credentials credentials;
-    private final Progress progress;
+    private final BenchProgress progress;
     private final List<Driver> drivers = new ArrayList<>();
 
     /** Uses those loops, which stay their owner's. */
@@ -31,7 +31,7 @@ public final class BenchClient implements AutoCloseable {
             List<ClientLoop> loops,
             List<Endpoint> endpoints,
             Credentials credentials,
-            Progress progress) {
+            BenchProgress progress) {
         this.loops = loops;
         this.endpoints = endpoints;
         this.credentials = credentials;
@@ -76,7 +76,7 @@ public final class BenchClient implements AutoCloseable {
         return endpoints.getFirst().name();
     }
 
-    Progress progress() {
+    BenchProgress progress() {
         return progress;
     }
 
@@ -88,27 +88,28 @@ public final class BenchClient implements AutoCloseable {
      * Runs a slice until its time is over or its sources have no more.
      *
      * @param sources one for each driver
-     * @param pace for all drivers together
+     * @param pacing for all drivers together
      */
-    public Tally drive(String doing, List<? extends RequestSource> sources, Pace pace, long nanos)
+    public RequestStats drive(
+            String activity, List<? extends RequestSource> sources, Pacing pacing, long nanos)
             throws InterruptedException, BenchException {
-        Pace share =
-                switch (pace) {
-                    case Pace.ClosedLoop closed -> closed;
-                    case Pace.OpenLoop open ->
-                            new Pace.OpenLoop(open.requestsPerSecond() / drivers.size());
+        Pacing share =
+                switch (pacing) {
+                    case Pacing.ClosedLoop closed -> closed;
+                    case Pacing.OpenLoop open ->
+                            new Pacing.OpenLoop(open.requestsPerSecond() / drivers.size());
                 };
         List<AtomicLong> answers = new ArrayList<>();
-        List<CompletableFuture<Tally>> running = new ArrayList<>();
+        List<CompletableFuture<RequestStats>> running = new ArrayList<>();
         for (int i = 0; i < drivers.size(); i++) {
             AtomicLong count = new AtomicLong();
             answers.add(count);
             running.add(drivers.get(i).run(new Driver.Slice(sources.get(i), share, nanos, count)));
         }
-        Tally total = new Tally();
+        RequestStats total = new RequestStats();
         try {
-            await(doing, running, answers);
-            for (CompletableFuture<Tally> each : running) {
+            await(activity, running, answers);
+            for (CompletableFuture<RequestStats> each : running) {
                 total.addConcurrent(each.get());
             }
         } catch (ExecutionException e) {
@@ -118,7 +119,9 @@ public final class BenchClient implements AutoCloseable {
     }
 
     private void await(
-            String doing, List<CompletableFuture<Tally>> running, List<AtomicLong> answers)
+            String activity,
+            List<CompletableFuture<RequestStats>> running,
+            List<AtomicLong> answers)
             throws InterruptedException, ExecutionException {
         CompletableFuture<Void> all =
                 CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]));
@@ -129,7 +132,7 @@ public final class BenchClient implements AutoCloseable {
                 return;
             } catch (TimeoutException stillRunning) {
                 long now = answers.stream().mapToLong(AtomicLong::get).sum();
-                progress.now(doing, (now - before) * 1000.0 / PROGRESS_MILLIS);
+                progress.update(activity, (now - before) * 1000.0 / PROGRESS_MILLIS);
                 before = now;
             }
         }

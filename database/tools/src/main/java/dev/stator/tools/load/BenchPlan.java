@@ -16,30 +16,30 @@ public record BenchPlan(
         List<Endpoint> endpoints,
         List<Workload> workloads,
         Credentials credentials,
-        Client client,
+        ClientSettings client,
         Timing timing,
-        List<Data> data,
+        List<DataSet> data,
         long seed) {
     /**
      * How the client works.
      *
      * @param connections to each endpoint, over all threads
      * @param timeoutMillis after which a request is given up
-     * @param authorities whose certificates are trusted; null for those that Java trusts
+     * @param caBundle whose certificates are trusted; null for those that Java trusts
      */
-    public record Client(
-            int connections, int threads, int timeoutMillis, @Nullable Path authorities) {}
+    public record ClientSettings(
+            int connections, int threads, int timeoutMillis, @Nullable Path caBundle) {}
 
     /**
      * How long and how fast.
      *
-     * @param pace for all threads together
+     * @param pacing for all threads together
      * @param warmUpSeconds for each endpoint and workload
      * @param seconds of one slice
      * @param rounds slices of each endpoint and workload
      */
-    public record Timing(Pace pace, int warmUpSeconds, int seconds, int rounds) {}
+    public record Timing(Pacing pacing, int warmUpSeconds, int seconds, int rounds) {}
 
     /** The tables. Kept ones may be there already, and are not deleted. */
-    public record Data(Tables tables, RequestSource.KeySpace space, boolean isKept) {}
+    public record DataSet(TableSpec tables, RequestSource.KeySpace space, boolean isKept) {}
 }

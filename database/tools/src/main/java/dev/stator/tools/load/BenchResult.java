@@ -11,11 +11,12 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
     public static final double WARM_COMPILER_SHARE_MAX = 0.05;
 
     /** All slices of one workload on one table of an endpoint, in the order of the rounds. */
-    public record Series(Workload workload, Endpoint endpoint, long keys, List<Measured> slices) {
+    public record Series(
+            Workload workload, Endpoint endpoint, long keys, List<SliceResult> slices) {
         /** All slices as one. */
-        public Tally total() {
-            Tally total = new Tally();
-            slices.forEach(slice -> total.addLater(slice.tally()));
+        public RequestStats total() {
+            RequestStats total = new RequestStats();
+            slices.forEach(slice -> total.addLater(slice.stats()));
             return total;
         }
 
@@ -23,13 +24,13 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
         public double requestsPerSecond() {
             return Ratio.median(
                     slices.stream()
-                            .mapToDouble(slice -> slice.tally().requestsPerSecond())
+                            .mapToDouble(slice -> slice.stats().requestsPerSecond())
                             .toArray());
         }
 
         /** Processor time of the client for each right answer, in microseconds. */
         public double clientMicrosPerRequest() {
-            long nanos = slices.stream().mapToLong(Measured::clientNanos).sum();
+            long nanos = slices.stream().mapToLong(SliceResult::clientNanos).sum();
             return micros(nanos);
         }
 
@@ -56,7 +57,7 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
         }
 
         private double micros(long nanos) {
-            long requests = slices.stream().mapToLong(slice -> slice.tally().successes()).sum();
+            long requests = slices.stream().mapToLong(slice -> slice.stats().successes()).sum();
             return requests == 0 ? 0 : nanos / 1000.0 / requests;
         }
     }
@@ -67,8 +68,8 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
      * @param serverNanos processor time of the server's process; empty where it cannot be seen
      * @param compilerNanos the part of it that JIT compilers took; empty where none are seen
      */
-    public record Measured(
-            Tally tally,
+    public record SliceResult(
+            RequestStats stats,
             long clientNanos,
             Optional<Long> serverNanos,
             Optional<Long> compilerNanos) {}

@@ -2,7 +2,7 @@ package dev.stator.tools.load;
 
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.load.Tables.Form;
+import dev.stator.tools.load.TableSpec.Form;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,20 +19,20 @@ public final class BenchRun implements AutoCloseable {
     private static final long SHORT_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final BenchPlan plan;
-    private final Progress progress;
+    private final BenchProgress progress;
     private final List<ClientLoop> loops = new ArrayList<>();
-    private final List<Site> sites = new ArrayList<>();
+    private final List<BenchTarget> targets = new ArrayList<>();
     private final ProcessClock ownClock = ProcessClock.self();
     private final SplittableRandom random;
 
     /** The tables of one size at one endpoint. */
-    private record Site(
+    private record BenchTarget(
             Endpoint endpoint,
-            BenchPlan.Data data,
+            BenchPlan.DataSet data,
             BenchClient client,
             Optional<ProcessClock> clock) {}
 
-    public BenchRun(BenchPlan plan, Progress progress) {
+    public BenchRun(BenchPlan plan, BenchProgress progress) {
         this.plan = plan;
         this.progress = progress;
         this.random = new SplittableRandom(plan.seed());
@@ -41,10 +41,10 @@ public final class BenchRun implements AutoCloseable {
     /** Runs everything. */
     public BenchResult run() throws IOException, InterruptedException, BenchException {
         for (int i = 0; i < plan.client().threads(); i++) {
-            loops.add(new ClientLoop(plan.client().authorities()));
+            loops.add(new ClientLoop(plan.client().caBundle()));
         }
         for (Endpoint endpoint : plan.endpoints()) {
-            for (BenchPlan.Data data : plan.data()) {
+            for (BenchPlan.DataSet data : plan.data()) {
                 prepare(connect(endpoint, data));
             }
         }
@@ -52,11 +52,11 @@ public final class BenchRun implements AutoCloseable {
         for (Workload workload : plan.workloads()) {
             series.addAll(measure(workload));
         }
-        for (Site site : sites) {
-            if (!site.data.isKept()) {
-                BenchTables tables = site.client.tables();
+        for (BenchTarget target : targets) {
+            if (!target.data.isKept()) {
+                BenchTables tables = target.client.tables();
                 for (Form form : forms()) {
-                    tables.delete(site.data.tables().name(form));
+                    tables.delete(target.data.tables().name(form));
                 }
             }
         }
@@ -64,7 +64,7 @@ public final class BenchRun implements AutoCloseable {
         return new BenchResult(plan, series);
     }
 
-    private Site connect(Endpoint endpoint, BenchPlan.Data data)
+    private BenchTarget connect(Endpoint endpoint, BenchPlan.DataSet data)
             throws IOException, InterruptedException, BenchException {
         Endpoint named =
                 plan.data().size() == 1
@@ -74,16 +74,17 @@ public final class BenchRun implements AutoCloseable {
                                 endpoint.uri(),
                                 endpoint.proxy());
         BenchClient client = new BenchClient(loops, List.of(named), plan.credentials(), progress);
-        Site site = new Site(named, data, client, ProcessClock.of(endpoint));
-        sites.add(site);
+        BenchTarget target = new BenchTarget(named, data, client, ProcessClock.of(endpoint));
+        targets.add(target);
         client.connect(
                 new Driver.Settings(plan.client().connections(), plan.client().timeoutMillis()));
-        return site;
+        return target;
     }
 
-    private void prepare(Site site) throws IOException, InterruptedException, BenchException {
+    private void prepare(BenchTarget target)
+            throws IOException, InterruptedException, BenchException {
         for (Form form : forms()) {
-            prepare(site, form);
+            prepare(target, form);
         }
     }
 
@@ -91,49 +92,52 @@ public final class BenchRun implements AutoCloseable {
         return plan.workloads().stream().map(Workload::form).distinct().sorted().toList();
     }
 
-    private void prepare(Site site, Form form)
+    private void prepare(BenchTarget target, Form form)
             throws IOException, InterruptedException, BenchException {
-        TableLoader loader = new TableLoader(site.client, site.data.tables(), form);
+        TableLoader loader = new TableLoader(target.client, target.data.tables(), form);
         boolean isNew = loader.create();
-        if (!isNew && !site.data.isKept()) {
+        if (!isNew && !target.data.isKept()) {
             throw new BenchException(
                     "table "
-                            + site.data.tables().name(form)
+                            + target.data.tables().name(form)
                             + " is there already at "
-                            + site.endpoint.name()
+                            + target.endpoint.name()
                             + ": delete it, choose another --table, or use it with --keep");
         }
-        loader.fill(site.data.space().keys(), isNew);
+        loader.fill(target.data.space().keys(), isNew);
     }
 
     private List<BenchResult.Series> measure(Workload workload)
             throws InterruptedException, BenchException {
         List<BenchResult.Series> series = new ArrayList<>();
-        for (Site site : sites) {
+        for (BenchTarget target : targets) {
             series.add(
                     new BenchResult.Series(
-                            workload, site.endpoint, site.data.space().keys(), new ArrayList<>()));
+                            workload,
+                            target.endpoint,
+                            target.data.space().keys(),
+                            new ArrayList<>()));
             if (plan.timing().warmUpSeconds() > 0) {
-                warmUp(site, workload);
+                warmUp(target, workload);
             }
         }
         for (int round = 0; round < plan.timing().rounds(); round++) {
-            for (int i = 0; i < sites.size(); i++) {
-                int turn = round % 2 == 0 ? i : sites.size() - 1 - i;
-                Site site = sites.get(turn);
+            for (int i = 0; i < targets.size(); i++) {
+                int turn = round % 2 == 0 ? i : targets.size() - 1 - i;
+                BenchTarget target = targets.get(turn);
                 System.gc(); // So that collections within the slice find little to copy.
-                String doing =
+                String activity =
                         "round "
                                 + (round + 1)
                                 + " of "
                                 + plan.timing().rounds()
                                 + " "
-                                + site.endpoint.name()
+                                + target.endpoint.name()
                                 + " "
                                 + workload.label();
                 series.get(turn)
                         .slices()
-                        .add(measure(site, workload, doing, seconds(plan.timing().seconds())));
+                        .add(measure(target, workload, activity, seconds(plan.timing().seconds())));
             }
         }
         return series;
@@ -144,12 +148,13 @@ public final class BenchRun implements AutoCloseable {
      * begins and ends with was compiled as if it never happened, and is slow for some 100 ms when
      * it does.
      */
-    private void warmUp(Site site, Workload workload) throws InterruptedException, BenchException {
-        String doing = "warming up " + site.endpoint.name() + " " + workload.label();
+    private void warmUp(BenchTarget target, Workload workload)
+            throws InterruptedException, BenchException {
+        String activity = "warming up " + target.endpoint.name() + " " + workload.label();
         long nanos = seconds(plan.timing().warmUpSeconds());
-        measure(site, workload, doing, nanos - SHORT_SLICES * SHORT_SLICE_NANOS);
+        measure(target, workload, activity, nanos - SHORT_SLICES * SHORT_SLICE_NANOS);
         for (int i = 0; i < SHORT_SLICES; i++) {
-            measure(site, workload, doing, SHORT_SLICE_NANOS);
+            measure(target, workload, activity, SHORT_SLICE_NANOS);
         }
     }
 
@@ -157,33 +162,34 @@ public final class BenchRun implements AutoCloseable {
         return TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    private BenchResult.Measured measure(Site site, Workload workload, String doing, long nanos)
+    private BenchResult.SliceResult measure(
+            BenchTarget target, Workload workload, String activity, long nanos)
             throws InterruptedException, BenchException {
         List<RequestSource> sources = new ArrayList<>();
-        for (int i = 0; i < site.client.drivers(); i++) {
+        for (int i = 0; i < target.client.drivers(); i++) {
             sources.add(
                     RequestSource.of(
-                            workload, site.data.tables(), site.data.space(), random.split()));
+                            workload, target.data.tables(), target.data.space(), random.split()));
         }
-        Optional<Long> serverBefore = site.clock.flatMap(ProcessClock::nanos);
-        Optional<Long> compilersBefore = site.clock.flatMap(ProcessClock::compilerNanos);
+        Optional<Long> serverBefore = target.clock.flatMap(ProcessClock::nanos);
+        Optional<Long> compilersBefore = target.clock.flatMap(ProcessClock::compilerNanos);
         long ownBefore = ownClock.nanos().orElse(0L);
-        Tally tally = site.client.drive(doing, sources, plan.timing().pace(), nanos);
+        RequestStats stats = target.client.drive(activity, sources, plan.timing().pacing(), nanos);
         long own = ownClock.nanos().orElse(0L) - ownBefore;
         Optional<Long> server =
-                serverBefore.flatMap(
-                        before -> site.clock.flatMap(ProcessClock::nanos).map(now -> now - before));
+                serverBefore.flatMap(before ->
+                        target.clock.flatMap(ProcessClock::nanos).map(now -> now - before));
         Optional<Long> compilers =
-                site.clock
+                target.clock
                         .flatMap(ProcessClock::compilerNanos)
                         .map(now -> now - compilersBefore.orElse(0L));
-        return new BenchResult.Measured(tally, own, server, compilers);
+        return new BenchResult.SliceResult(stats, own, server, compilers);
     }
 
     /** Closes all connections and ends all threads. */
     @Override
     public void close() {
-        sites.forEach(site -> site.client.close());
+        targets.forEach(target -> target.client.close());
         loops.forEach(ClientLoop::close);
     }
 }

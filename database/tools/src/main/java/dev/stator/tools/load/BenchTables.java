@@ -3,12 +3,12 @@ package dev.stator.tools.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.tools.client.Backoff;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.client.BlockingClient.Response;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.client.WaitingClient.Response;
-import dev.stator.tools.load.Tables.Form;
+import dev.stator.tools.load.TableSpec.Form;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -33,22 +33,22 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
         Response created = call("CreateTable", definition(table, form));
         boolean isNew = !created.errorType().equals("ResourceInUseException");
         if (isNew && !created.isSuccess()) {
-            throw new BenchException("CreateTable failed: " + told(created));
+            throw new BenchException("CreateTable failed: " + describe(created));
         }
         waitUntilActive(table);
         return isNew;
     }
 
     private static String definition(String table, Form form) {
-        String schema = "{\"AttributeName\":\"" + ItemForm.KEY + "\",\"KeyType\":\"HASH\"}";
-        String types = "{\"AttributeName\":\"" + ItemForm.KEY + "\",\"AttributeType\":\"S\"}";
+        String schema = "{\"AttributeName\":\"" + BenchItems.KEY + "\",\"KeyType\":\"HASH\"}";
+        String types = "{\"AttributeName\":\"" + BenchItems.KEY + "\",\"AttributeType\":\"S\"}";
         String features = "";
         if (form == Form.COLLECTIONS) {
-            String name = ",{\"AttributeName\":\"" + ItemForm.SORT_KEY + "\",";
+            String name = ",{\"AttributeName\":\"" + BenchItems.SORT_KEY + "\",";
             schema += name + "\"KeyType\":\"RANGE\"}";
             types += name + "\"AttributeType\":\"S\"}";
         } else if (form == Form.INDEXED) {
-            String name = "{\"AttributeName\":\"" + ItemForm.field(0) + "\",";
+            String name = "{\"AttributeName\":\"" + BenchItems.field(0) + "\",";
             types += "," + name + "\"AttributeType\":\"S\"}";
             features =
                     ",\"GlobalSecondaryIndexes\":[{\"IndexName\":\"by-field\",\"KeySchema\":["
@@ -73,7 +73,7 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
         String last = "";
         while (System.nanoTime() < giveUp) {
             Response described = call("DescribeTable", named(table));
-            last = told(described);
+            last = describe(described);
             if (described.isSuccess()
                     && described.json().at("/Table/TableStatus").text().equals("ACTIVE")) {
                 return;
@@ -84,22 +84,22 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
     }
 
     /** Whether the table has an item in that place. */
-    boolean has(String table, boolean collections, RequestTemplate.Place place)
+    boolean has(String table, boolean collections, RequestTemplate.Keys keys)
             throws IOException, InterruptedException, BenchException {
-        String key = "\"" + ItemForm.KEY + "\":{\"S\":\"" + ItemForm.key(place.key()) + "\"}";
+        String key = "\"" + BenchItems.KEY + "\":{\"S\":\"" + BenchItems.key(keys.key()) + "\"}";
         if (collections) {
             key +=
                     String.format(
                             Locale.ROOT,
                             ",\"%s\":{\"S\":\"%04d\"}",
-                            ItemForm.SORT_KEY,
-                            place.sortKey());
+                            BenchItems.SORT_KEY,
+                            keys.sortKey());
         }
         String request =
                 "{\"TableName\":\"" + table + "\",\"ConsistentRead\":true,\"Key\":{" + key + "}}";
         Response read = call("GetItem", request);
         if (!read.isSuccess()) {
-            throw new BenchException("GetItem of table " + table + " failed: " + told(read));
+            throw new BenchException("GetItem of table " + table + " failed: " + describe(read));
         }
         return read.json().member("Item").isPresent();
     }
@@ -111,8 +111,8 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
     /** Calls on a connection of its own, and again while the call is throttled. */
     private Response call(String operation, String body) throws IOException, InterruptedException {
         Backoff backoff = new Backoff();
-        try (WaitingClient client =
-                new WaitingClient(loop, endpoint, credentials, CALL_TIMEOUT_SECONDS)) {
+        try (BlockingClient client =
+                new BlockingClient(loop, endpoint, credentials, CALL_TIMEOUT_SECONDS)) {
             Response response = client.call(operation, body.getBytes(UTF_8));
             for (int attempts = 1; response.isThrottled() && attempts < ATTEMPTS_MAX; attempts++) {
                 backoff.await();
@@ -124,9 +124,9 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
         }
     }
 
-    private String told(Response response) {
+    private String describe(Response response) {
         return (response.isOfApi() ? response.text() : response.errorType())
-                + credentials.remarkOn(response.errorType());
+                + credentials.hintFor(response.errorType());
     }
 
     private static String named(String table) {

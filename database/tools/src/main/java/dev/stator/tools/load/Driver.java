@@ -1,11 +1,11 @@
 package dev.stator.tools.load;
 
-import dev.stator.tools.client.Answer;
 import dev.stator.tools.client.ApiConnection;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import dev.stator.tools.client.RequestSigner;
+import dev.stator.tools.client.ResponseParser;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -45,7 +45,7 @@ public final class Driver {
     private final List<Slot> slots = new ArrayList<>();
     private final ArrayDeque<Slot> idle = new ArrayDeque<>();
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
-    private @Nullable Run running;
+    private @Nullable SliceRun running;
     private boolean closing;
 
     /** How many connections, and after how long a request is given up. */
@@ -57,7 +57,8 @@ public final class Driver {
      * @param durationNanos {@code Long.MAX_VALUE} for no end but the source's
      * @param answers counts answers while the slice runs
      */
-    public record Slice(RequestSource source, Pace pace, long durationNanos, AtomicLong answers) {}
+    public record Slice(
+            RequestSource source, Pacing pacing, long durationNanos, AtomicLong answers) {}
 
     public Driver(ClientLoop loop, Endpoint endpoint, Credentials credentials, Settings settings)
             throws UnknownHostException {
@@ -82,11 +83,11 @@ public final class Driver {
     }
 
     /** Runs a slice and tells what came of it. */
-    public CompletableFuture<Tally> run(Slice slice) {
-        CompletableFuture<Tally> result = new CompletableFuture<>();
+    public CompletableFuture<RequestStats> run(Slice slice) {
+        CompletableFuture<RequestStats> result = new CompletableFuture<>();
         loop.thread()
                 .execute(() -> {
-                    Run run = new Run(slice, result);
+                    SliceRun run = new SliceRun(slice, result);
                     running = run;
                     run.tick();
                     run.pump();
@@ -104,18 +105,18 @@ public final class Driver {
     }
 
     /** The state of a slice. */
-    private final class Run {
+    private final class SliceRun {
         private final Slice slice;
-        private final CompletableFuture<Tally> result;
-        private final Tally tally = new Tally();
+        private final CompletableFuture<RequestStats> result;
+        private final RequestStats stats = new RequestStats();
         private final long startNanos = System.nanoTime();
         private long sent;
-        private int underWay;
+        private int inFlight;
         private long lastAnswerNanos;
         private long alarmNanos = Long.MAX_VALUE;
         private boolean issuing = true;
 
-        Run(Slice slice, CompletableFuture<Tally> result) {
+        SliceRun(Slice slice, CompletableFuture<RequestStats> result) {
             this.slice = slice;
             this.result = result;
         }
@@ -133,20 +134,20 @@ public final class Driver {
                     stopIssuing(now);
                     break;
                 }
-                long due = slice.pace().dueNanos(sent, now);
+                long due = slice.pacing().dueNanos(sent, now);
                 if (due > now) {
                     wakeAt(due, now);
                     break;
                 }
                 slice.source().next();
                 sent++;
-                underWay++;
+                inFlight++;
                 idle.remove().send(this, due);
             }
-            if (!issuing && underWay == 0 && running == this) {
+            if (!issuing && inFlight == 0 && running == this) {
                 running = null;
-                tally.elapsed(lastAnswerNanos);
-                result.complete(tally);
+                stats.elapsed(lastAnswerNanos);
+                result.complete(stats);
             }
         }
 
@@ -168,11 +169,11 @@ public final class Driver {
         private void stopIssuing(long nowNanos) {
             issuing = false;
             if (slice.source().hasNext() && slice.durationNanos() < Long.MAX_VALUE) {
-                long due = slice.pace().dueBefore(slice.durationNanos(), sent);
+                long due = slice.pacing().dueBefore(slice.durationNanos(), sent);
                 for (long number = sent; number < due; number++) {
                     slice.source().next();
-                    long waited = nowNanos - slice.pace().dueNanos(number, nowNanos);
-                    tally.unanswered(slice.source().operation(), "NotSentInTime", waited);
+                    long waited = nowNanos - slice.pacing().dueNanos(number, nowNanos);
+                    stats.unanswered(slice.source().operation(), "NotSentInTime", waited);
                 }
             }
         }
@@ -194,22 +195,22 @@ public final class Driver {
         }
 
         void finished() {
-            underWay--;
+            inFlight--;
             lastAnswerNanos = nowNanos();
             slice.answers().lazySet(slice.answers().get() + 1);
         }
     }
 
     /** A place for a connection, which is opened again when it is lost. */
-    private final class Slot implements ApiConnection.Owner {
+    private final class Slot implements ApiConnection.ConnectionListener {
         private @Nullable ApiConnection connection;
-        private @Nullable Run run;
+        private @Nullable SliceRun run;
         private Operation operation = Operation.PUT;
         private long key;
         private long dueNanos;
         private long sentNanos;
 
-        void send(Run sender, long due) {
+        void send(SliceRun sender, long due) {
             RequestSource source = sender.slice.source();
             ApiConnection open = connection;
             if (open == null) {
@@ -240,28 +241,28 @@ public final class Driver {
         }
 
         @Override
-        public void answered(ApiConnection open, Answer answer) {
-            Run answered = run;
+        public void answered(ApiConnection open, ResponseParser answer) {
+            SliceRun answered = run;
             run = null;
             if (answered != null) {
                 String error = check.errorOf(operation, key, answer);
                 answered.finished();
                 if (error == null) {
-                    answered.tally.success(operation, answered.lastAnswerNanos - dueNanos);
+                    answered.stats.success(operation, answered.lastAnswerNanos - dueNanos);
                     answered.slice.source().succeeded(key);
                 } else {
-                    answered.tally.error(error);
+                    answered.stats.error(error);
                 }
             }
         }
 
         @Override
         public void failed(ApiConnection open, String errorType) {
-            Run failed = run;
+            SliceRun failed = run;
             run = null;
             if (failed != null) {
                 failed.finished();
-                failed.tally.unanswered(operation, errorType, failed.lastAnswerNanos - dueNanos);
+                failed.stats.unanswered(operation, errorType, failed.lastAnswerNanos - dueNanos);
                 failed.pump();
             }
         }
@@ -276,7 +277,7 @@ public final class Driver {
             }
             connected.completeExceptionally(new ConnectException());
             if (neverOpen && running != null) {
-                running.tally.error("CannotConnect");
+                running.stats.error("CannotConnect");
             }
             loop.thread()
                     .schedule(

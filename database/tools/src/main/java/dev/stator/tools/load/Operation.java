@@ -1,6 +1,6 @@
 package dev.stator.tools.load;
 
-import dev.stator.tools.load.Tables.Form;
+import dev.stator.tools.load.TableSpec.Form;
 
 /** What a request does. */
 public enum Operation {
@@ -23,15 +23,15 @@ public enum Operation {
         return apiName;
     }
 
-    RequestTemplate template(Tables tables) {
+    RequestTemplate template(TableSpec tables) {
         return switch (this) {
-            case PUT, PUT_INDEXED -> ItemForm.put(tables, form());
-            case TRANSACT -> ItemForm.transact(tables);
+            case PUT, PUT_INDEXED -> BenchItems.put(tables, form());
+            case TRANSACT -> BenchItems.transact(tables);
             case BATCH_WRITE -> throw new IllegalStateException("no workload has batches");
-            case GET_STRONG -> ItemForm.get(tables, true);
-            case GET_EVENTUAL -> ItemForm.get(tables, false);
-            case UPDATE -> ItemForm.update(tables);
-            case QUERY -> ItemForm.query(tables);
+            case GET_STRONG -> BenchItems.get(tables, true);
+            case GET_EVENTUAL -> BenchItems.get(tables, false);
+            case UPDATE -> BenchItems.update(tables);
+            case QUERY -> BenchItems.query(tables);
         };
     }
 

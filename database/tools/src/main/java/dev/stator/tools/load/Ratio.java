@@ -12,8 +12,8 @@ public record Ratio(double min, double median, double max) {
         double[] ratios = new double[Math.min(first.slices().size(), second.slices().size())];
         for (int i = 0; i < ratios.length; i++) {
             ratios[i] =
-                    first.slices().get(i).tally().requestsPerSecond()
-                            / second.slices().get(i).tally().requestsPerSecond();
+                    first.slices().get(i).stats().requestsPerSecond()
+                            / second.slices().get(i).stats().requestsPerSecond();
         }
         double[] sorted = ratios.clone();
         Arrays.sort(sorted);

@@ -1,6 +1,6 @@
 package dev.stator.tools.load;
 
-import dev.stator.tools.load.Tables.Form;
+import dev.stator.tools.load.TableSpec.Form;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +21,7 @@ final class RequestMix extends RequestSource {
     private long key;
     private int bodyLength;
 
-    RequestMix(Workload workload, Tables tables, KeySpace space, RandomGenerator random) {
+    RequestMix(Workload workload, TableSpec tables, KeySpace space, RandomGenerator random) {
         this.workload = workload;
         this.chooser =
                 space.distribution()
@@ -49,9 +49,9 @@ final class RequestMix extends RequestSource {
         RequestTemplate template = Objects.requireNonNull(templates.get(operation));
         long second = operation == Operation.TRANSACT ? chooser.next(random) : key;
         // A transaction must not name an item twice.
-        RequestTemplate.Place place =
-                new RequestTemplate.Place(key, 0, second == key ? key ^ 1 : second);
-        template.fill(body, 0, place, values, random);
+        RequestTemplate.Keys keys =
+                new RequestTemplate.Keys(key, 0, second == key ? key ^ 1 : second);
+        template.fill(body, 0, keys, values, random);
         bodyLength = template.length();
     }
 

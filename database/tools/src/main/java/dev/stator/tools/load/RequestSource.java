@@ -26,7 +26,7 @@ public abstract sealed class RequestSource permits RequestMix, Batches {
 
     /** Requests of a workload without end. */
     public static RequestSource of(
-            Workload workload, Tables tables, KeySpace space, RandomGenerator random) {
+            Workload workload, TableSpec tables, KeySpace space, RandomGenerator random) {
         return new RequestMix(workload, tables, space, random);
     }
 

@@ -24,17 +24,17 @@ final class RequestTemplate {
     private static final int TOKEN_LENGTH = 19;
 
     private final byte[] text;
-    private final List<Gap> gaps;
+    private final List<Placeholder> placeholders;
 
-    private RequestTemplate(byte[] text, List<Gap> gaps) {
+    private RequestTemplate(byte[] text, List<Placeholder> placeholders) {
         this.text = text;
-        this.gaps = gaps;
+        this.placeholders = placeholders;
     }
 
     /** A place that is filled for each request. */
-    private record Gap(GapKind kind, int offset, int length) {}
+    private record Placeholder(PlaceholderKind kind, int offset, int length) {}
 
-    private enum GapKind {
+    private enum PlaceholderKind {
         KEY,
         SECOND_KEY,
         SORT_KEY,
@@ -49,30 +49,33 @@ final class RequestTemplate {
     /**
      * Where a request goes: the key, the item of its collection, and a transaction's second key.
      */
-    record Place(long key, int sortKey, long secondKey) {
-        Place(long key, int sortKey) {
+    record Keys(long key, int sortKey, long secondKey) {
+        Keys(long key, int sortKey) {
             this(key, sortKey, key);
         }
     }
 
     /** Fills {@link #length} bytes of the target, from the offset on. */
-    void fill(byte[] target, int offset, Place place, ValueText values, RandomGenerator random) {
+    void fill(byte[] target, int offset, Keys keys, ValueText values, RandomGenerator random) {
         System.arraycopy(text, 0, target, offset, text.length);
-        for (int i = 0; i < gaps.size(); i++) {
-            Gap gap = gaps.get(i);
-            switch (gap.kind) {
-                case KEY -> writeKey(place.key, target, offset + gap.offset);
-                case SECOND_KEY -> writeKey(place.secondKey, target, offset + gap.offset);
+        for (int i = 0; i < placeholders.size(); i++) {
+            Placeholder placeholder = placeholders.get(i);
+            switch (placeholder.kind) {
+                case KEY -> writeKey(keys.key, target, offset + placeholder.offset);
+                case SECOND_KEY -> writeKey(keys.secondKey, target, offset + placeholder.offset);
                 // Not from the seed: a server would take the tokens of a second run for retries.
                 case TOKEN ->
                         writeDigits(
                                 ThreadLocalRandom.current().nextLong(Long.MAX_VALUE),
                                 target,
-                                offset + gap.offset,
+                                offset + placeholder.offset,
                                 TOKEN_LENGTH);
                 case SORT_KEY ->
-                        writeDigits(place.sortKey, target, offset + gap.offset, SORT_KEY_LENGTH);
-                case VALUE -> values.copy(random, target, offset + gap.offset, gap.length);
+                        writeDigits(
+                                keys.sortKey, target, offset + placeholder.offset, SORT_KEY_LENGTH);
+                case VALUE ->
+                        values.copy(
+                                random, target, offset + placeholder.offset, placeholder.length);
             }
         }
     }
@@ -96,7 +99,7 @@ final class RequestTemplate {
     /** Puts a template together. */
     static final class Builder {
         private final StringBuilder text = new StringBuilder();
-        private final List<Gap> gaps = new ArrayList<>();
+        private final List<Placeholder> placeholders = new ArrayList<>();
 
         Builder text(String part) {
             text.append(part);
@@ -104,34 +107,35 @@ final class RequestTemplate {
         }
 
         Builder key() {
-            return gap(GapKind.KEY, KEY_LENGTH);
+            return placeholder(PlaceholderKind.KEY, KEY_LENGTH);
         }
 
         Builder secondKey() {
-            return gap(GapKind.SECOND_KEY, KEY_LENGTH);
+            return placeholder(PlaceholderKind.SECOND_KEY, KEY_LENGTH);
         }
 
         Builder token() {
-            return gap(GapKind.TOKEN, TOKEN_LENGTH);
+            return placeholder(PlaceholderKind.TOKEN, TOKEN_LENGTH);
         }
 
         Builder sortKey() {
-            return gap(GapKind.SORT_KEY, SORT_KEY_LENGTH);
+            return placeholder(PlaceholderKind.SORT_KEY, SORT_KEY_LENGTH);
         }
 
         /** Random text of that many characters. */
         Builder value(int length) {
-            return gap(GapKind.VALUE, length);
+            return placeholder(PlaceholderKind.VALUE, length);
         }
 
-        private Builder gap(GapKind kind, int length) {
-            gaps.add(new Gap(kind, text.length(), length));
+        private Builder placeholder(PlaceholderKind kind, int length) {
+            placeholders.add(new Placeholder(kind, text.length(), length));
             text.repeat(' ', length);
             return this;
         }
 
         RequestTemplate build() {
-            return new RequestTemplate(text.toString().getBytes(US_ASCII), List.copyOf(gaps));
+            return new RequestTemplate(
+                    text.toString().getBytes(US_ASCII), List.copyOf(placeholders));
         }
     }
 }

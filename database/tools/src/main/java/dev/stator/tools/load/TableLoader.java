@@ -1,6 +1,6 @@
 package dev.stator.tools.load;
 
-import dev.stator.tools.load.Tables.Form;
+import dev.stator.tools.load.TableSpec.Form;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +17,14 @@ public final class TableLoader {
     /** A pass sends each pending batch once. It ends after this time, also with a dead server. */
     private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    private static final int FRUITLESS_PASSES_MAX = 5;
+    private static final int FAILED_PASSES_MAX = 5;
     private static final int PAUSE_MILLIS = 200;
 
     private final BenchClient client;
-    private final Tables tables;
+    private final TableSpec tables;
     private final Form form;
 
-    public TableLoader(BenchClient client, Tables tables, Form form) {
+    public TableLoader(BenchClient client, TableSpec tables, Form form) {
         this.client = client;
         this.tables = tables;
         this.form = form;
@@ -54,7 +54,7 @@ public final class TableLoader {
                 continue;
             }
             long began = System.nanoTime();
-            Tally tally = write(range.from(), range.to());
+            RequestStats stats = write(range.from(), range.to());
             double seconds = (System.nanoTime() - began) / (double) TimeUnit.SECONDS.toNanos(1);
             client.progress()
                     .note(
@@ -65,41 +65,42 @@ public final class TableLoader {
                                     items,
                                     client.name(),
                                     range.items() / seconds,
-                                    tally.errorCount() == 0 ? "" : ", retried " + tally.errors()));
+                                    stats.errorCount() == 0 ? "" : ", retried " + stats.errors()));
         }
     }
 
     private boolean has(long item) throws IOException, InterruptedException, BenchException {
         boolean collections = form == Form.COLLECTIONS;
         return client.tables()
-                .has(tables.name(form), collections, Batches.place(item, collections));
+                .has(tables.name(form), collections, Batches.keysOf(item, collections));
     }
 
     /** Writes the items with an index from {@code from} to before {@code to}. */
-    public Tally write(long from, long to) throws InterruptedException, BenchException {
+    public RequestStats write(long from, long to) throws InterruptedException, BenchException {
         // The last item goes last and alone, since it marks the range as whole.
-        Tally tally = write(new Batches.Range(from, to - 1));
-        tally.addLater(write(new Batches.Range(to - 1, to)));
-        return tally;
+        RequestStats stats = write(new Batches.Range(from, to - 1));
+        stats.addLater(write(new Batches.Range(to - 1, to)));
+        return stats;
     }
 
-    private Tally write(Batches.Range range) throws InterruptedException, BenchException {
+    private RequestStats write(Batches.Range range) throws InterruptedException, BenchException {
         List<Batches> sources = new ArrayList<>();
         for (int i = 0; i < client.drivers(); i++) {
             sources.add(new Batches(tables, form, range.part(i, client.drivers())));
         }
-        String doing = "loading " + client.name();
-        Tally total = new Tally();
-        int fruitless = 0;
+        String activity = "loading " + client.name();
+        RequestStats total = new RequestStats();
+        int failedPasses = 0;
         while (!sources.stream().allMatch(Batches::isWritten)) {
-            if (fruitless == FRUITLESS_PASSES_MAX) {
+            if (failedPasses == FAILED_PASSES_MAX) {
                 throw new BenchException(
                         "loading into " + client.name() + " failed: " + total.errors());
             }
-            Thread.sleep((long) fruitless * PAUSE_MILLIS);
+            Thread.sleep((long) failedPasses * PAUSE_MILLIS);
             sources.forEach(Batches::rewind);
-            Tally pass = client.drive(doing, sources, new Pace.ClosedLoop(), PASS_NANOS);
-            fruitless = pass.successes() == 0 ? fruitless + 1 : 0;
+            RequestStats pass =
+                    client.drive(activity, sources, new Pacing.ClosedLoop(), PASS_NANOS);
+            failedPasses = pass.successes() == 0 ? failedPasses + 1 : 0;
             total.addLater(pass);
         }
         return total;

@@ -1,6 +1,6 @@
 package dev.stator.tools.load;
 
-import dev.stator.tools.load.Tables.Form;
+import dev.stator.tools.load.TableSpec.Form;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -7,9 +7,9 @@ import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.tools.admin.AdminClient;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.cluster.Node;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.ViolationException;
 import dev.stator.tools.report.Health;
 import java.io.IOException;
 import java.util.List;
@@ -20,28 +20,28 @@ import java.util.Optional;
  * repeated.
  */
 record AdminApi(AdminClient admin) {
-    AdminApi(WaitingClient node) {
+    AdminApi(BlockingClient node) {
         this(new AdminClient(node));
     }
 
-    void drain(Node drained) throws IOException, InterruptedException {
+    void drain(LocalNode drained) throws IOException, InterruptedException {
         admin.ask(new DrainNode(drained.name(), true));
     }
 
     /** Takes a node out of the cluster, unless an earlier call has. */
-    void remove(Node removed) throws IOException, InterruptedException {
+    void remove(LocalNode removed) throws IOException, InterruptedException {
         if (listed(removed).isPresent()) {
             admin.ask(new RemoveNode(removed.name()));
         }
     }
 
-    long replicasOn(Node member) throws IOException, InterruptedException {
+    long replicasOn(LocalNode member) throws IOException, InterruptedException {
         return listed(member)
                 .orElseThrow(() -> new IOException(member.name() + " is not listed"))
                 .replicas();
     }
 
-    private Optional<ListedNode> listed(Node member) throws IOException, InterruptedException {
+    private Optional<ListedNode> listed(LocalNode member) throws IOException, InterruptedException {
         return admin.ask(new ListNodes(false)).nodes().stream()
                 .filter(listed -> listed.name().equals(member.name()))
                 .findFirst();
@@ -51,29 +51,29 @@ record AdminApi(AdminClient admin) {
     int partitions() throws IOException, InterruptedException {
         return (int)
                 admin.groups().stream()
-                        .filter(group -> group.table().startsWith(Table.NAME))
+                        .filter(group -> group.table().startsWith(PowerOffTable.NAME))
                         .count();
     }
 
     /** Returns what {@code stator admin health} finds wrong. */
-    Optional<String> illness() throws IOException, InterruptedException {
+    Optional<String> healthProblem() throws IOException, InterruptedException {
         Health health = Health.of(admin.ask(new ListNodes(false)));
         admin.groups().forEach(health::add);
         return health.isHealthy()
                 ? Optional.empty()
-                : Optional.of(String.join("; ", health.forPeople().lines().toList()));
+                : Optional.of(String.join("; ", health.asText().lines().toList()));
     }
 
     /** Fails if the table has no replica left, which no wait would mend. */
-    void checkReplicasExist() throws FindingException, IOException, InterruptedException {
+    void checkReplicasExist() throws ViolationException, IOException, InterruptedException {
         List<Replica> replicas =
                 admin.groups().stream()
-                        .filter(group -> group.table().equals(Table.NAME))
+                        .filter(group -> group.table().equals(PowerOffTable.NAME))
                         .flatMap(group -> group.members().stream())
                         .toList();
         if (!replicas.isEmpty()
                 && replicas.stream().allMatch(replica -> replica.is(ReplicaState.MISSING))) {
-            throw new FindingException("every node has lost all its replicas of the table");
+            throw new ViolationException("every node has lost all its replicas of the table");
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class CopyChecker {
      */
     static Optional<String> differenceOfIndex(Map<ItemKey, Item> table, Collection<Item> index) {
         Map<ItemKey, Item> indexed = new TreeMap<>(table);
-        indexed.values().removeIf(item -> item.get(ItemForm.VALUE) == null);
+        indexed.values().removeIf(item -> item.get(WorkloadItems.VALUE) == null);
         return difference(indexed, index);
     }
 
@@ -29,7 +29,7 @@ final class CopyChecker {
     static Optional<String> difference(Map<ItemKey, Item> table, Collection<Item> copy) {
         Map<ItemKey, Item> missing = new TreeMap<>(table);
         for (Item item : copy) {
-            ItemKey key = ItemForm.key(Table.NAME, item);
+            ItemKey key = WorkloadItems.key(PowerOffTable.NAME, item);
             Item expected = missing.remove(key);
             if (expected == null && table.containsKey(key)) {
                 return Optional.of(key + " is here twice");
@@ -45,6 +45,6 @@ final class CopyChecker {
 
     private static String describe(ItemKey key, @Nullable Item expected, @Nullable Item found) {
         return "%s is %s at the leader, %s here"
-                .formatted(key, Table.describe(expected), Table.describe(found));
+                .formatted(key, PowerOffTable.describe(expected), PowerOffTable.describe(found));
     }
 }

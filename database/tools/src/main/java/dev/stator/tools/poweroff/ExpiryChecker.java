@@ -2,7 +2,7 @@ package dev.stator.tools.poweroff;
 
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemKey;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ final class ExpiryChecker {
     private long expired;
 
     static ItemKey key(long number) {
-        return Table.key(EXPIRING + number);
+        return PowerOffTable.key(EXPIRING + number);
     }
 
     /** Returns whether the item is one that expires; no client deletes such a one. */
@@ -38,16 +38,17 @@ final class ExpiryChecker {
     }
 
     /** Checks a record of the stream, which was read at that time. */
-    synchronized void check(Change change, long now) throws FindingException {
+    synchronized void check(StreamChange change, long now) throws ViolationException {
         boolean isExpiry = change.after().isEmpty() && owns(change.key());
         if (change.byService() != isExpiry) {
-            throw new FindingException("the stream names the wrong author of a change: " + change);
+            throw new ViolationException(
+                    "the stream names the wrong author of a change: " + change);
         }
         if (isExpiry
                 && change.before()
-                        .filter(item -> Table.number(item, Table.EXPIRES) <= now)
+                        .filter(item -> PowerOffTable.number(item, PowerOffTable.EXPIRES) <= now)
                         .isEmpty()) {
-            throw new FindingException("an item was deleted before its time: " + change);
+            throw new ViolationException("an item was deleted before its time: " + change);
         }
         expired += isExpiry ? 1 : 0;
     }
@@ -59,17 +60,18 @@ final class ExpiryChecker {
      * @return such an item that is still there
      */
     synchronized Optional<String> check(Map<ItemKey, Item> table, long now, long dueBy)
-            throws FindingException {
+            throws ViolationException {
         expiries.values().removeIf(expires -> expires <= now);
         for (ItemKey key : expiries.keySet()) {
             if (!table.containsKey(key)) {
-                throw new FindingException("an item is gone before its time: " + key);
+                throw new ViolationException("an item is gone before its time: " + key);
             }
         }
         return table.entrySet().stream()
                 .filter(item ->
                         owns(item.getKey())
-                                && Table.number(item.getValue(), Table.EXPIRES) <= dueBy)
+                                && PowerOffTable.number(item.getValue(), PowerOffTable.EXPIRES)
+                                        <= dueBy)
                 .map(item -> item.getKey() + " is still there")
                 .findFirst();
     }

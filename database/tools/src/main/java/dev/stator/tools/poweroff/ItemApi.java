@@ -5,19 +5,19 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemCall;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.model.history.WorkloadItems;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Calls on single items through one node, in the terms of the histories. Owned by one thread. */
-record ItemApi(WaitingClient node) {
+record ItemApi(BlockingClient node) {
 
     /**
      * Makes a call.
@@ -26,8 +26,9 @@ record ItemApi(WaitingClient node) {
      * @return what is known of it; empty where nothing was done
      */
     Optional<ItemOutcome> call(ItemKey key, ItemCall call, long number, int paddingBytes)
-            throws FindingException, InterruptedException {
-        Reply reply = Reply.of(node, operation(call), body(key, call, number, paddingBytes));
+            throws ViolationException, InterruptedException {
+        CallResult reply =
+                CallResult.of(node, operation(call), body(key, call, number, paddingBytes));
         return switch (reply.outcome()) {
             case DONE -> Optional.of(outcome(call, reply.answer()));
             case CONDITION_FAILED -> Optional.of(new ItemOutcome.ConditionFailed());
@@ -41,7 +42,7 @@ record ItemApi(WaitingClient node) {
 
     /** Puts several items in one transaction. */
     Optional<ItemOutcome> putAll(Map<ItemKey, ItemCall.Put> puts, long number)
-            throws FindingException, InterruptedException {
+            throws ViolationException, InterruptedException {
         String actions =
                 puts.entrySet().stream()
                         .map(put ->
@@ -49,7 +50,8 @@ record ItemApi(WaitingClient node) {
                                         + text(put.getKey(), put.getValue(), number, 0, "")
                                         + "}")
                         .collect(Collectors.joining(","));
-        return switch (Reply.of(node, "TransactWriteItems", "{\"TransactItems\":[" + actions + "]}")
+        return switch (CallResult.of(
+                        node, "TransactWriteItems", "{\"TransactItems\":[" + actions + "]}")
                 .outcome()) {
             case DONE -> Optional.of(new ItemOutcome.Written(Optional.empty(), Optional.empty()));
             case CONDITION_FAILED, NOT_DONE -> Optional.empty();
@@ -78,24 +80,25 @@ record ItemApi(WaitingClient node) {
 
     private static String text(
             ItemKey key, ItemCall call, long number, int paddingBytes, String more) {
-        StringBuilder text = new StringBuilder("{\"TableName\":\"" + Table.NAME + "\"" + more);
+        StringBuilder text =
+                new StringBuilder("{\"TableName\":\"" + PowerOffTable.NAME + "\"" + more);
         Map<String, AttributeValue> values = new TreeMap<>();
         if (call instanceof ItemCall.Put(ItemImage image, Guard _)) {
-            Item item = ItemForm.item(key, image, number, paddingBytes);
-            text.append(",\"Item\":").append(Table.json(item.attributes()));
+            Item item = WorkloadItems.item(key, image, number, paddingBytes);
+            text.append(",\"Item\":").append(PowerOffTable.json(item.attributes()));
         } else {
-            text.append(",\"Key\":").append(Table.keyJson(key));
+            text.append(",\"Key\":").append(PowerOffTable.keyJson(key));
         }
         if (call instanceof ItemCall.Update update) {
             StringBuilder expression = new StringBuilder("SET w = :w");
-            values.put(":w", ItemForm.number(number));
+            values.put(":w", WorkloadItems.number(number));
             if (update.token().isPresent()) {
                 expression.append(", v = :v");
-                values.put(":v", ItemForm.token(update.token().getAsLong()));
+                values.put(":v", WorkloadItems.token(update.token().getAsLong()));
             }
             if (update.added().isPresent()) {
                 expression.append(" ADD n :n");
-                values.put(":n", ItemForm.number(update.added().getAsLong()));
+                values.put(":n", WorkloadItems.number(update.added().getAsLong()));
             }
             text.append(",\"UpdateExpression\":\"").append(expression).append('"');
         }
@@ -105,16 +108,16 @@ record ItemApi(WaitingClient node) {
                     text.append(",\"ConditionExpression\":\"attribute_not_exists(pk)\"");
             case Guard.TokenIs(long token) -> {
                 text.append(",\"ConditionExpression\":\"v = :old\"");
-                values.put(":old", ItemForm.token(token));
+                values.put(":old", WorkloadItems.token(token));
             }
         }
         if (!values.isEmpty()) {
-            text.append(",\"ExpressionAttributeValues\":").append(Table.json(values));
+            text.append(",\"ExpressionAttributeValues\":").append(PowerOffTable.json(values));
         }
         return text.append('}').toString();
     }
 
-    private static ItemOutcome outcome(ItemCall call, Json answer) throws FindingException {
+    private static ItemOutcome outcome(ItemCall call, Json answer) throws ViolationException {
         return switch (call) {
             case ItemCall.Read _ -> new ItemOutcome.Seen(image(answer, "Item"));
             case ItemCall.Update _ ->
@@ -126,9 +129,9 @@ record ItemApi(WaitingClient node) {
         };
     }
 
-    private static ItemImage image(Json answer, String member) throws FindingException {
-        return Table.itemIfPresent(answer.member(member))
-                .map(ItemForm::image)
+    private static ItemImage image(Json answer, String member) throws ViolationException {
+        return PowerOffTable.itemIfPresent(answer.member(member))
+                .map(WorkloadItems::image)
                 .orElse(ItemImage.ABSENT);
     }
 }

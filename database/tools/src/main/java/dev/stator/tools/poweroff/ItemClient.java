@@ -6,8 +6,8 @@ import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
  * Reads and writes the items whose histories are checked: a few that all clients change, some of
  * them large, and many that are written now and then, so that what is lost later is noticed.
  */
-final class ItemClient implements Client {
+final class ItemClient implements LoadClient {
     private static final int SHARED_ITEMS = 8;
     private static final int QUIET_ITEMS = 1_000;
     private static final int PADDING_BYTES_MAX = 40_000;
@@ -38,7 +38,10 @@ final class ItemClient implements Client {
      * @param acknowledged is run for each write that is acknowledged
      */
     ItemClient(
-            WaitingClient node, Checkers checkers, SplittableRandom random, Runnable acknowledged) {
+            BlockingClient node,
+            Checkers checkers,
+            SplittableRandom random,
+            Runnable acknowledged) {
         this.api = new ItemApi(node);
         this.checkers = checkers;
         this.random = random;
@@ -46,12 +49,12 @@ final class ItemClient implements Client {
     }
 
     @Override
-    public long step() throws FindingException, InterruptedException {
+    public long step() throws ViolationException, InterruptedException {
         boolean done = random.nextInt(12) == 0 ? putBoth() : callOne();
         return done ? 0 : PAUSE_MILLIS;
     }
 
-    private boolean callOne() throws FindingException, InterruptedException {
+    private boolean callOne() throws ViolationException, InterruptedException {
         boolean shared = random.nextInt(4) > 0;
         ItemKey key = shared ? sharedItem() : quietItem();
         long number = checkers.nextNumber();
@@ -66,7 +69,7 @@ final class ItemClient implements Client {
         return outcome.isPresent();
     }
 
-    private boolean putBoth() throws FindingException, InterruptedException {
+    private boolean putBoth() throws ViolationException, InterruptedException {
         long number = checkers.nextNumber();
         Map<ItemKey, ItemCall.Put> puts = new LinkedHashMap<>();
         puts.put(sharedItem(), put(number, Guard.NONE));
@@ -82,7 +85,7 @@ final class ItemClient implements Client {
             Optional<ItemOutcome> outcome,
             long number,
             long calledNanos) {
-        calls.forEach((key, call) -> tellStream(key, call, outcome, number));
+        calls.forEach((key, call) -> expectInStream(key, call, outcome, number));
         if (outcome.isEmpty()) {
             return;
         }
@@ -100,28 +103,32 @@ final class ItemClient implements Client {
     }
 
     /** A delete leaves no number in the stream; the images around it show that it is told. */
-    private void tellStream(
+    private void expectInStream(
             ItemKey key, ItemCall call, Optional<ItemOutcome> outcome, long number) {
         if (call instanceof ItemCall.Put || call instanceof ItemCall.Update) {
             checkers.stream()
                     .written(
-                            key, number, outcome.map(ItemClient::ofWrite).orElse(Outcome.NOT_DONE));
+                            key,
+                            number,
+                            outcome.map(ItemClient::ofWrite).orElse(CallOutcome.NOT_DONE));
         }
     }
 
-    private static Outcome ofWrite(ItemOutcome outcome) {
+    private static CallOutcome ofWrite(ItemOutcome outcome) {
         if (outcome instanceof ItemOutcome.Written) {
-            return Outcome.DONE;
+            return CallOutcome.DONE;
         }
-        return outcome instanceof ItemOutcome.Unknown ? Outcome.UNKNOWN : Outcome.CONDITION_FAILED;
+        return outcome instanceof ItemOutcome.Unknown
+                ? CallOutcome.UNKNOWN
+                : CallOutcome.CONDITION_FAILED;
     }
 
     private ItemKey sharedItem() {
-        return Table.key("shared-" + random.nextInt(SHARED_ITEMS));
+        return PowerOffTable.key("shared-" + random.nextInt(SHARED_ITEMS));
     }
 
     private ItemKey quietItem() {
-        return Table.key("quiet-" + random.nextInt(QUIET_ITEMS));
+        return PowerOffTable.key("quiet-" + random.nextInt(QUIET_ITEMS));
     }
 
     private static ItemCall.Put put(long number, Guard guard) {

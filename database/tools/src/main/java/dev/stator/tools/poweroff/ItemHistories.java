@@ -8,7 +8,7 @@ import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
 import dev.stator.model.history.LinearizabilityChecker;
 import dev.stator.model.history.LinearizabilityChecker.Result;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,44 +59,44 @@ final class ItemHistories {
      * @param found the items that are there
      */
     synchronized void check(Map<ItemKey, ItemImage> found, long calledNanos, long endedNanos)
-            throws FindingException {
+            throws ViolationException {
         for (ItemKey key : found.keySet()) {
             if (!items.containsKey(key)) {
-                throw new FindingException("a value from nowhere: " + key + ", never written");
+                throw new ViolationException("a value from nowhere: " + key + ", never written");
             }
         }
         for (Map.Entry<ItemKey, List<ItemOperation>> item : items.entrySet()) {
             ItemImage image = found.getOrDefault(item.getKey(), ItemImage.ABSENT);
             List<ItemOperation> history = item.getValue();
-            ItemOperation reading =
+            ItemOperation finalRead =
                     new ItemOperation(
                             nextNumber(),
                             new ItemCall.Read(),
                             new ItemOutcome.Seen(image),
                             calledNanos,
                             endedNanos);
-            check(item.getKey(), history, reading);
-            item.setValue(shortened(history, reading, image));
+            check(item.getKey(), history, finalRead);
+            item.setValue(shortened(history, finalRead, image));
         }
     }
 
-    private void check(ItemKey key, List<ItemOperation> history, ItemOperation reading)
-            throws FindingException {
-        List<ItemOperation> whole = new ArrayList<>(history);
-        whole.add(reading);
-        switch (LinearizabilityChecker.check(whole)) {
+    private void check(ItemKey key, List<ItemOperation> history, ItemOperation finalRead)
+            throws ViolationException {
+        List<ItemOperation> withRead = new ArrayList<>(history);
+        withRead.add(finalRead);
+        switch (LinearizabilityChecker.check(withRead)) {
             case Result.Linearizable() -> {}
             case Result.Undecided() -> undecided++;
             case Result.NotLinearizable(String explanation) ->
-                    throw new FindingException(
-                            name(history, whole) + ": " + key + ": " + explanation);
+                    throw new ViolationException(
+                            classify(history, withRead) + ": " + key + ": " + explanation);
         }
     }
 
     /** An old value that comes back is older than the history, which was shortened since then. */
-    private static String name(List<ItemOperation> history, List<ItemOperation> whole) {
-        long begin = whole.getFirst().number();
-        for (ItemOperation operation : whole) {
+    private static String classify(List<ItemOperation> history, List<ItemOperation> withRead) {
+        long begin = withRead.getFirst().number();
+        for (ItemOperation operation : withRead) {
             if (operation.outcome() instanceof ItemOutcome.Seen(ItemImage image)
                     && image.token().isPresent()
                     && image.token().getAsLong() >= begin
@@ -115,16 +115,16 @@ final class ItemHistories {
 
     /** As if the item had just been written; what was not answered may still come. */
     private static List<ItemOperation> shortened(
-            List<ItemOperation> history, ItemOperation reading, ItemImage image) {
+            List<ItemOperation> history, ItemOperation finalRead, ItemImage image) {
         List<ItemOperation> rest = new ArrayList<>();
         if (image.present()) {
             rest.add(
                     new ItemOperation(
-                            reading.number(),
+                            finalRead.number(),
                             new ItemCall.Put(image, Guard.NONE),
                             new ItemOutcome.Written(Optional.empty(), Optional.empty()),
-                            reading.calledNanos(),
-                            reading.endedNanos()));
+                            finalRead.calledNanos(),
+                            finalRead.endedNanos()));
         }
         List<ItemOperation> unknown =
                 history.stream().filter(operation -> !operation.outcomeKnown()).toList();

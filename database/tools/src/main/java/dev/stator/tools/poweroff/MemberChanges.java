@@ -1,7 +1,7 @@
 package dev.stator.tools.poweroff;
 
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.cluster.Node;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.ViolationException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,37 +20,37 @@ final class MemberChanges {
     /** In so many rounds each kind has had its turn. */
     static final int ROUNDS = 3;
 
-    enum Kind {
+    enum ChangeKind {
         JOIN,
         DRAIN,
         WIPE
     }
 
-    private final Cluster cluster;
+    private final LoadedCluster cluster;
     private final SplittableRandom random;
     private final Consumer<String> log;
-    private final List<Kind> deck = new ArrayList<>();
-    private final List<Kind> begun = new ArrayList<>();
+    private final List<ChangeKind> upcoming = new ArrayList<>();
+    private final List<ChangeKind> begun = new ArrayList<>();
     private String joinedZone = "";
-    private @Nullable Node draining;
+    private @Nullable LocalNode draining;
 
-    MemberChanges(Cluster cluster, SplittableRandom random, Consumer<String> log) {
+    MemberChanges(LoadedCluster cluster, SplittableRandom random, Consumer<String> log) {
         this.cluster = cluster;
         this.random = random;
         this.log = log;
     }
 
-    int count(Kind kind) {
+    int count(ChangeKind kind) {
         return Collections.frequency(begun, kind);
     }
 
     /** Begins the change of a round, and returns the node that it is about. */
-    Node begin() throws FindingException, IOException, InterruptedException {
-        if (deck.isEmpty()) {
-            deck.addAll(List.of(Kind.JOIN, Kind.DRAIN));
-            deck.add(random.nextInt(ROUNDS), Kind.WIPE);
+    LocalNode begin() throws ViolationException, IOException, InterruptedException {
+        if (upcoming.isEmpty()) {
+            upcoming.addAll(List.of(ChangeKind.JOIN, ChangeKind.DRAIN));
+            upcoming.add(random.nextInt(ROUNDS), ChangeKind.WIPE);
         }
-        begun.add(deck.removeFirst());
+        begun.add(upcoming.removeFirst());
         return switch (begun.getLast()) {
             case JOIN -> join();
             case DRAIN -> drain();
@@ -58,16 +58,16 @@ final class MemberChanges {
         };
     }
 
-    private Node join() throws IOException {
-        joinedZone = any(Cluster.ZONES);
-        Node node = cluster.nodes().join(joinedZone);
+    private LocalNode join() throws IOException {
+        joinedZone = any(LoadedCluster.ZONES);
+        LocalNode node = cluster.nodes().join(joinedZone);
         log.accept(node.name() + " joins in zone " + joinedZone);
         return node;
     }
 
-    private Node drain() throws FindingException, IOException, InterruptedException {
-        List<Node> members = cluster.nodes().members();
-        Node node =
+    private LocalNode drain() throws ViolationException, IOException, InterruptedException {
+        List<LocalNode> members = cluster.nodes().members();
+        LocalNode node =
                 any(members.stream().filter(member -> member.zone().equals(joinedZone)).toList());
         cluster.await(
                 "the drain of " + node.name() + " is refused",
@@ -81,16 +81,16 @@ final class MemberChanges {
         return node;
     }
 
-    private Node wipe() throws IOException, InterruptedException {
-        Node node = any(cluster.nodes().members());
+    private LocalNode wipe() throws IOException, InterruptedException {
+        LocalNode node = any(cluster.nodes().members());
         cluster.nodes().wipe(node);
         log.accept(node.name() + " starts on an empty disk");
         return node;
     }
 
     /** Waits until the node of this round's drain, if any, has no replicas. */
-    void awaitDrain() throws FindingException, IOException, InterruptedException {
-        Node node = draining;
+    void awaitDrain() throws ViolationException, IOException, InterruptedException {
+        LocalNode node = draining;
         if (node != null) {
             cluster.await(
                     "the drain of " + node.name() + " does not end",
@@ -108,8 +108,8 @@ final class MemberChanges {
      * Stops and removes that node. Its records of the stream go with it, so they must have been
      * read.
      */
-    void removeDrained() throws FindingException, IOException, InterruptedException {
-        Node node = draining;
+    void removeDrained() throws ViolationException, IOException, InterruptedException {
+        LocalNode node = draining;
         if (node != null) {
             draining = null;
             cluster.nodes().retire(node);

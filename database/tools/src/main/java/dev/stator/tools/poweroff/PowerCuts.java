@@ -1,7 +1,7 @@
 package dev.stator.tools.poweroff;
 
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.cluster.Node;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.ViolationException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,17 +20,21 @@ final class PowerCuts {
     private static final int ALL = Integer.MAX_VALUE;
 
     /** How many nodes lose their power at once; dealt anew when all have had their turn. */
-    private static final List<Integer> DECK = List.of(1, 1, 2, ALL);
+    private static final List<Integer> CUT_SIZES = List.of(1, 1, 2, ALL);
 
-    private final Cluster cluster;
-    private final Progress progress;
+    private final LoadedCluster cluster;
+    private final AckCounter progress;
     private final SplittableRandom random;
     private final Consumer<String> log;
-    private final List<Integer> deck = new ArrayList<>();
+    private final List<Integer> upcoming = new ArrayList<>();
     private int cuts;
     private int nodesCut;
 
-    PowerCuts(Cluster cluster, Progress progress, SplittableRandom random, Consumer<String> log) {
+    PowerCuts(
+            LoadedCluster cluster,
+            AckCounter progress,
+            SplittableRandom random,
+            Consumer<String> log) {
         this.cluster = cluster;
         this.progress = progress;
         this.random = random;
@@ -46,19 +50,19 @@ final class PowerCuts {
     }
 
     /** Makes one cut, and lets the clients work on for a while. The nodes stay without power. */
-    void cut() throws FindingException, IOException, InterruptedException {
-        int count = Math.min(nextOfDeck(), cluster.nodes().members().size());
+    void cut() throws ViolationException, IOException, InterruptedException {
+        int count = Math.min(nextCutSize(), cluster.nodes().members().size());
         if (cluster.nodes().membersOn().size() < count) {
-            cluster.local().bringBack();
+            cluster.local().clearFaults();
             progress.awaitMore(random.nextInt(100), random.nextInt(10_000));
         }
-        List<Node> on = new ArrayList<>(cluster.nodes().membersOn());
+        List<LocalNode> on = new ArrayList<>(cluster.nodes().membersOn());
         if (random.nextInt(3) == 0) {
-            hinder(on.get(random.nextInt(on.size())));
+            pauseOrDisconnect(on.get(random.nextInt(on.size())));
             progress.awaitMore(random.nextInt(200), random.nextInt(3_000));
         }
         Collections.shuffle(on, new Random(random.nextLong()));
-        List<Node> chosen = on.subList(0, count);
+        List<LocalNode> chosen = on.subList(0, count);
         cluster.local().cutPower(chosen, random.nextBoolean());
         cuts++;
         nodesCut += count;
@@ -67,21 +71,21 @@ final class PowerCuts {
                         + cuts
                         + ": "
                         + chosen.stream()
-                                .sorted(Comparator.comparingInt(Node::number))
-                                .map(Node::name)
+                                .sorted(Comparator.comparingInt(LocalNode::number))
+                                .map(LocalNode::name)
                                 .collect(Collectors.joining(", ")));
         progress.awaitMore(random.nextInt(200), random.nextInt(2_000));
     }
 
-    private int nextOfDeck() {
-        if (deck.isEmpty()) {
-            deck.addAll(DECK);
-            Collections.shuffle(deck, new Random(random.nextLong()));
+    private int nextCutSize() {
+        if (upcoming.isEmpty()) {
+            upcoming.addAll(CUT_SIZES);
+            Collections.shuffle(upcoming, new Random(random.nextLong()));
         }
-        return deck.removeFirst();
+        return upcoming.removeFirst();
     }
 
-    private void hinder(Node node) throws IOException, InterruptedException {
+    private void pauseOrDisconnect(LocalNode node) throws IOException, InterruptedException {
         switch (random.nextInt(3)) {
             case 0 -> {
                 log.accept(node.name() + " stands still");
@@ -92,9 +96,9 @@ final class PowerCuts {
                 cluster.network().isolate(node.number());
             }
             default -> {
-                List<Node> others = new ArrayList<>(cluster.nodes().members());
+                List<LocalNode> others = new ArrayList<>(cluster.nodes().members());
                 others.remove(node);
-                Node other = others.get(random.nextInt(others.size()));
+                LocalNode other = others.get(random.nextInt(others.size()));
                 log.accept(node.name() + " does not reach " + other.name());
                 cluster.network().cut(node.number(), other.number());
             }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param nodesCut the nodes that lost theirs, together
  * @param calls whose outcome was checked
  * @param undecided histories of items with too many possible orders for all to be tried
- * @param finding what is wrong; the run ends with the first one
+ * @param violation what is wrong; the run ends with the first one
  */
 public record PowerOffResult(
         int cuts,
@@ -17,4 +17,4 @@ public record PowerOffResult(
         long calls,
         long undecided,
         Coverage coverage,
-        Optional<String> finding) {}
+        Optional<String> violation) {}

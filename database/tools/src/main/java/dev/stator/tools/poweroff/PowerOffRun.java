@@ -2,9 +2,9 @@ package dev.stator.tools.poweroff;
 
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.cluster.ClusterSetup;
-import dev.stator.tools.cluster.FindingException;
 import dev.stator.tools.cluster.LocalCluster;
-import dev.stator.tools.cluster.Node;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.ViolationException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,10 +29,10 @@ public final class PowerOffRun {
     private final Consumer<String> log;
     private final SplittableRandom random;
     private final Checkers checkers = new Checkers();
-    private final Progress progress =
-            new Progress(Cluster.FOUNDERS.size() + Cluster.SPARE_NAMES.size());
+    private final AckCounter progress =
+            new AckCounter(LoadedCluster.INITIAL_NODES.size() + LoadedCluster.SPARE_NAMES.size());
     private final Traffic traffic;
-    private final Cluster cluster;
+    private final LoadedCluster cluster;
     private final PowerCuts power;
     private final MemberChanges changes;
     private final Splits splits;
@@ -44,7 +44,7 @@ public final class PowerOffRun {
         this.log = log;
         random = new SplittableRandom(plan.seed());
         traffic = new Traffic(loop, checkers, progress, random.split());
-        cluster = new Cluster(local, loop, traffic);
+        cluster = new LoadedCluster(local, loop, traffic);
         power = new PowerCuts(cluster, progress, random.split(), log);
         changes = new MemberChanges(cluster, random.split(), log);
         splits = new Splits(cluster, plan.cuts(), log);
@@ -61,8 +61,8 @@ public final class PowerOffRun {
                 new ClusterSetup(
                         plan.program(),
                         plan.directory(),
-                        Cluster.FOUNDERS,
-                        Cluster.SPARE_NAMES,
+                        LoadedCluster.INITIAL_NODES,
+                        LoadedCluster.SPARE_NAMES,
                         plan.roundTripMillis() == 0
                                 ? List.of()
                                 : List.of("zoneRoundTrip: " + plan.roundTripMillis()),
@@ -75,24 +75,24 @@ public final class PowerOffRun {
     }
 
     private PowerOffResult run() throws IOException, InterruptedException {
-        Optional<String> finding = Optional.empty();
+        Optional<String> violation = Optional.empty();
         try {
             begin();
             StreamReader reader = new StreamReader(streamArn, checkers);
             for (int round = 1; power.cuts() < plan.cuts(); round++) {
                 round(cutsOfRound(round), reader);
             }
-        } catch (FindingException e) {
-            finding = Optional.of(String.valueOf(e.getMessage()));
+        } catch (ViolationException e) {
+            violation = Optional.of(String.valueOf(e.getMessage()));
         } finally {
             traffic.stop();
         }
         ItemHistories histories = checkers.histories();
         Coverage coverage =
                 new Coverage(
-                        changes.count(MemberChanges.Kind.JOIN),
-                        changes.count(MemberChanges.Kind.DRAIN),
-                        changes.count(MemberChanges.Kind.WIPE),
+                        changes.count(MemberChanges.ChangeKind.JOIN),
+                        changes.count(MemberChanges.ChangeKind.DRAIN),
+                        changes.count(MemberChanges.ChangeKind.WIPE),
                         splits.done(),
                         checkers.transfers().transfers(),
                         checkers.expiries().expired(),
@@ -103,17 +103,17 @@ public final class PowerOffRun {
                 histories.calls(),
                 histories.undecided(),
                 coverage,
-                finding);
+                violation);
     }
 
-    private void begin() throws FindingException, IOException, InterruptedException {
-        cluster.local().bringBack();
+    private void begin() throws ViolationException, IOException, InterruptedException {
+        cluster.local().clearFaults();
         cluster.await(
                 "the cluster does not serve",
                 anyNode(),
                 node -> {
-                    streamArn = Table.create(node);
-                    return new AdminApi(node).illness();
+                    streamArn = PowerOffTable.create(node);
+                    return new AdminApi(node).healthProblem();
                 });
     }
 
@@ -124,11 +124,11 @@ public final class PowerOffRun {
     }
 
     private void round(int cuts, StreamReader reader)
-            throws FindingException, IOException, InterruptedException {
-        Node changed = changes.begin();
+            throws ViolationException, IOException, InterruptedException {
+        LocalNode changed = changes.begin();
         traffic.start(cluster.nodes().members(), reader);
         progress.awaitMoreOf(changed.number(), 1, random.nextInt(HEAD_START_MILLIS_MAX));
-        List<Node> others =
+        List<LocalNode> others =
                 cluster.nodes().members().stream().filter(node -> !node.equals(changed)).toList();
         awaitWrites(others);
         splits.begin(power.cuts(), others.getFirst());
@@ -136,7 +136,7 @@ public final class PowerOffRun {
         for (int i = 0; i < cuts; i++) {
             power.cut();
         }
-        cluster.local().bringBack();
+        cluster.local().clearFaults();
         awaitWrites(cluster.nodes().members());
         // Lost writes are looked for first, because a drain or split that was lost takes a timeout.
         Inspection inspection = new Inspection(cluster, checkers, reader);
@@ -150,18 +150,20 @@ public final class PowerOffRun {
         inspection.run(anyNode());
         changes.removeDrained();
         cluster.await(
-                "the cluster is not healthy", anyNode(), node -> new AdminApi(node).illness());
+                "the cluster is not healthy",
+                anyNode(),
+                node -> new AdminApi(node).healthProblem());
         log.accept(
                 "power cuts: %d; calls checked: %d; all is right"
                         .formatted(power.cuts(), checkers.histories().calls()));
     }
 
-    private void awaitWrites(List<Node> nodes)
-            throws FindingException, IOException, InterruptedException {
-        Map<Node, Long> targets = new LinkedHashMap<>();
+    private void awaitWrites(List<LocalNode> nodes)
+            throws ViolationException, IOException, InterruptedException {
+        Map<LocalNode, Long> targets = new LinkedHashMap<>();
         nodes.forEach(node -> targets.put(node, progress.of(node.number()) + WRITES_OF_READY_NODE));
-        for (Map.Entry<Node, Long> target : targets.entrySet()) {
-            Node node = target.getKey();
+        for (Map.Entry<LocalNode, Long> target : targets.entrySet()) {
+            LocalNode node = target.getKey();
             cluster.await(
                     node.name() + " acknowledges no writes",
                     node,
@@ -175,8 +177,8 @@ public final class PowerOffRun {
         }
     }
 
-    private Node anyNode() {
-        List<Node> members = cluster.nodes().members();
+    private LocalNode anyNode() {
+        List<LocalNode> members = cluster.nodes().members();
         return members.get(random.nextInt(members.size()));
     }
 }

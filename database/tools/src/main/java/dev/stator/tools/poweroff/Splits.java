@@ -1,7 +1,7 @@
 package dev.stator.tools.poweroff;
 
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.cluster.Node;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.ViolationException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -12,21 +12,21 @@ import java.util.function.Consumer;
  */
 final class Splits {
     /** Of an on-demand table, and of its index. */
-    private static final int FIRST_PARTITIONS = 4;
+    private static final int INITIAL_PARTITIONS = 4;
 
-    private static final int WRITE_UNITS_OF_PARTITION = 1_000;
-    private static final int CUTS_OF_RAISE = 3;
+    private static final int WRITE_UNITS_PER_PARTITION = 1_000;
+    private static final int CUTS_PER_RAISE = 3;
 
     /** Throughput gives a table 64 partitions at most. */
     private static final int RAISES_MAX = 60;
 
-    private final Cluster cluster;
+    private final LoadedCluster cluster;
     private final Consumer<String> log;
     private final int plannedCuts;
     private int raises;
     private int done;
 
-    Splits(Cluster cluster, int plannedCuts, Consumer<String> log) {
+    Splits(LoadedCluster cluster, int plannedCuts, Consumer<String> log) {
         this.cluster = cluster;
         this.plannedCuts = plannedCuts;
         this.log = log;
@@ -38,8 +38,9 @@ final class Splits {
     }
 
     /** Asks for the splits that are due after so many cuts. They are spread over the run. */
-    void begin(int cuts, Node through) throws FindingException, IOException, InterruptedException {
-        int due = 1 + cuts / Math.max(CUTS_OF_RAISE, Math.ceilDiv(plannedCuts, RAISES_MAX));
+    void begin(int cuts, LocalNode through)
+            throws ViolationException, IOException, InterruptedException {
+        int due = 1 + cuts / Math.max(CUTS_PER_RAISE, Math.ceilDiv(plannedCuts, RAISES_MAX));
         if (due == raises) {
             return;
         }
@@ -49,9 +50,9 @@ final class Splits {
                  "GlobalSecondaryIndexUpdates":[{"Update":{"IndexName":"%2$s","WarmThroughput":{"WriteUnitsPerSecond":%3$d}}}]}\
                 """
                         .formatted(
-                                Table.NAME,
-                                Table.INDEX,
-                                (FIRST_PARTITIONS + due) * WRITE_UNITS_OF_PARTITION);
+                                PowerOffTable.NAME,
+                                PowerOffTable.INDEX,
+                                (INITIAL_PARTITIONS + due) * WRITE_UNITS_PER_PARTITION);
         cluster.await(
                 "the throughput cannot be raised",
                 through,
@@ -62,17 +63,17 @@ final class Splits {
         raises = due;
         log.accept(
                 "the table and its index are split into "
-                        + (FIRST_PARTITIONS + raises)
+                        + (INITIAL_PARTITIONS + raises)
                         + " partitions each");
     }
 
     /** Waits for the end of all splits that were asked for. */
-    void await(Node through) throws FindingException, IOException, InterruptedException {
+    void await(LocalNode through) throws ViolationException, IOException, InterruptedException {
         cluster.await(
                 "a split does not end",
                 through,
                 node -> {
-                    done = new AdminApi(node).partitions() - 2 * FIRST_PARTITIONS;
+                    done = new AdminApi(node).partitions() - 2 * INITIAL_PARTITIONS;
                     return done >= 2 * raises
                             ? Optional.empty()
                             : Optional.of(done + " of " + 2 * raises + " are done");

@@ -1,9 +1,9 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.model.history.WorkloadItems;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class StreamChecker {
     /** The table as the records up to now make it. */
     private final Map<ItemKey, Item> images = new HashMap<>();
 
-    private final Set<Write> told = new HashSet<>();
+    private final Set<Write> delivered = new HashSet<>();
 
     /** Acknowledged writes for which no check has found a record yet. */
     private final Set<Write> awaited = new HashSet<>();
@@ -36,10 +36,10 @@ final class StreamChecker {
     }
 
     /** A client has ended a put or an update, which leaves its number in the item. */
-    synchronized void written(ItemKey key, long number, Outcome outcome) {
+    synchronized void written(ItemKey key, long number, CallOutcome outcome) {
         if (outcome.isRefused()) {
             refused.add(new Write(key, number));
-        } else if (outcome == Outcome.DONE) {
+        } else if (outcome == CallOutcome.DONE) {
             awaited.add(new Write(key, number));
         }
     }
@@ -48,22 +48,22 @@ final class StreamChecker {
         return records;
     }
 
-    synchronized void take(Change change) throws FindingException {
+    synchronized void take(StreamChange change) throws ViolationException {
         records++;
         Item last = images.get(change.key());
         if (!Objects.equals(last, change.before().orElse(null))
                 || change.before().equals(change.after())) {
-            throw new FindingException(
+            throw new ViolationException(
                     "the stream skips or repeats a change: %s follows %s"
-                            .formatted(change, Table.describe(last)));
+                            .formatted(change, PowerOffTable.describe(last)));
         }
         if (change.after().isEmpty()) {
             images.remove(change.key());
             return;
         }
         images.put(change.key(), change.after().get());
-        if (!told.add(new Write(change.key(), ItemForm.writeId(change.after().get())))) {
-            throw new FindingException("the stream tells a write twice: " + change);
+        if (!delivered.add(new Write(change.key(), WorkloadItems.writeId(change.after().get())))) {
+            throw new ViolationException("the stream tells a write twice: " + change);
         }
     }
 
@@ -73,14 +73,14 @@ final class StreamChecker {
      *
      * @return what the stream has not told yet
      */
-    synchronized Optional<String> check(Map<ItemKey, Item> table) throws FindingException {
+    synchronized Optional<String> check(Map<ItemKey, Item> table) throws ViolationException {
         for (Write write : refused) {
-            if (told.contains(write)) {
-                throw new FindingException(
+            if (delivered.contains(write)) {
+                throw new ViolationException(
                         "the stream tells of a write that was refused: " + write);
             }
         }
-        awaited.removeIf(told::contains);
+        awaited.removeIf(delivered::contains);
         return awaited.stream()
                 .map(write -> "no record tells of " + write)
                 .findFirst()

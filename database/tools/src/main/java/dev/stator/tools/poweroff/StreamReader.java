@@ -1,9 +1,9 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.interchange.json.Json;
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.StreamCalls;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.ViolationException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -21,17 +21,17 @@ final class StreamReader {
 
     private final String arn;
     private final Checkers checkers;
-    private final Map<String, Shard> shards = new LinkedHashMap<>();
+    private final Map<String, ShardCursor> shards = new LinkedHashMap<>();
     private boolean mayHaveNewShards = true;
 
-    private static final class Shard {
+    private static final class ShardCursor {
         private final String id;
         private final String parentId;
         private String iterator = "";
         private String lastSequenceNumber = "";
         private boolean ended;
 
-        Shard(String id, String parentId) {
+        ShardCursor(String id, String parentId) {
             this.id = id;
             this.parentId = parentId;
         }
@@ -47,48 +47,48 @@ final class StreamReader {
      *
      * @throws IOException at the first call that a fault makes fail; the next reading goes on there
      */
-    void read(WaitingClient node) throws FindingException, IOException, InterruptedException {
+    void read(BlockingClient node) throws ViolationException, IOException, InterruptedException {
         read((operation, body) -> {
-            Reply reply = Reply.of(node, operation, body);
-            if (reply.outcome() != Outcome.DONE) {
+            CallResult reply = CallResult.of(node, operation, body);
+            if (reply.outcome() != CallOutcome.DONE) {
                 throw new IOException(operation + " fails");
             }
             return reply.answer();
         });
     }
 
-    void read(StreamCalls.Caller<IOException, FindingException> caller)
-            throws FindingException, IOException, InterruptedException {
-        StreamCalls<IOException, FindingException> stream = new StreamCalls<>(caller, arn);
+    void read(StreamCalls.Caller<IOException, ViolationException> caller)
+            throws ViolationException, IOException, InterruptedException {
+        StreamCalls<IOException, ViolationException> stream = new StreamCalls<>(caller, arn);
         if (mayHaveNewShards) {
             for (StreamCalls.Shard listed : stream.describe().shards()) {
-                shards.putIfAbsent(listed.id(), new Shard(listed.id(), listed.parentId()));
+                shards.putIfAbsent(listed.id(), new ShardCursor(listed.id(), listed.parentId()));
             }
             mayHaveNewShards = false;
         }
-        for (Shard shard : shards.values()) {
-            Shard parent = shards.get(shard.parentId);
+        for (ShardCursor shard : shards.values()) {
+            ShardCursor parent = shards.get(shard.parentId);
             if (!shard.ended && (parent == null ? shard.parentId.isEmpty() : parent.ended)) {
                 readPage(stream, shard);
             }
         }
     }
 
-    private void readPage(StreamCalls<IOException, FindingException> stream, Shard shard)
-            throws FindingException, IOException, InterruptedException {
+    private void readPage(StreamCalls<IOException, ViolationException> stream, ShardCursor shard)
+            throws ViolationException, IOException, InterruptedException {
         if (shard.iterator.isEmpty()) {
             shard.iterator = stream.iterator(shard.id, "TRIM_HORIZON", "");
         }
-        StreamCalls.Page page = stream.records(shard.iterator);
+        StreamCalls.RecordPage page = stream.records(shard.iterator);
         for (Json record : page.records()) {
             String number = StreamCalls.sequenceNumber(record);
             if (BY_VALUE.compare(number, shard.lastSequenceNumber) <= 0) {
-                throw new FindingException(
+                throw new ViolationException(
                         "sequence numbers do not rise in %s: %s follows %s"
                                 .formatted(shard.id, number, shard.lastSequenceNumber));
             }
             shard.lastSequenceNumber = number;
-            Change change = Change.of(record);
+            StreamChange change = StreamChange.of(record);
             checkers.stream().take(change);
             checkers.expiries().check(change, Instant.now().getEpochSecond());
         }

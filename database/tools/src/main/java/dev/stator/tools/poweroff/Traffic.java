@@ -1,9 +1,9 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.cluster.FindingException;
-import dev.stator.tools.cluster.Node;
+import dev.stator.tools.cluster.LocalNode;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -19,23 +19,23 @@ final class Traffic {
 
     private final ClientLoop loop;
     private final Checkers checkers;
-    private final Progress progress;
+    private final AckCounter progress;
     private final SplittableRandom seeds;
     private final List<Thread> threads = new ArrayList<>();
-    private final List<WaitingClient> connections = new ArrayList<>();
+    private final List<BlockingClient> connections = new ArrayList<>();
     private volatile boolean stopped;
-    private volatile @Nullable FindingException finding;
+    private volatile @Nullable ViolationException violation;
 
-    Traffic(ClientLoop loop, Checkers checkers, Progress progress, SplittableRandom seeds) {
+    Traffic(ClientLoop loop, Checkers checkers, AckCounter progress, SplittableRandom seeds) {
         this.loop = loop;
         this.checkers = checkers;
         this.progress = progress;
         this.seeds = seeds;
     }
 
-    void start(List<Node> nodes, StreamReader reader) {
+    void start(List<LocalNode> nodes, StreamReader reader) {
         stopped = false;
-        for (Node node : nodes) {
+        for (LocalNode node : nodes) {
             for (int i = 0; i < ITEM_CLIENTS_OF_NODE; i++) {
                 start(
                         new ItemClient(
@@ -52,32 +52,32 @@ final class Traffic {
         start(new StreamClient(reader, nodes.stream().map(this::connect).toList()));
     }
 
-    private WaitingClient connect(Node node) {
+    private BlockingClient connect(LocalNode node) {
         connections.add(node.connect(loop));
         return connections.getLast();
     }
 
-    private void start(Client client) {
+    private void start(LoadClient client) {
         threads.add(Thread.ofPlatform().daemon().start(() -> run(client)));
     }
 
-    private void run(Client client) {
+    private void run(LoadClient client) {
         try {
             while (!stopped) {
                 TimeUnit.MILLISECONDS.sleep(client.step());
             }
-        } catch (FindingException e) {
-            finding = e;
+        } catch (ViolationException e) {
+            violation = e;
         } catch (RuntimeException e) {
-            finding = new FindingException("a client has failed: " + e);
+            violation = new ViolationException("a client has failed: " + e);
         } catch (InterruptedException e) {
             throw new IllegalStateException("nobody interrupts this thread", e);
         }
     }
 
     /** Fails if a client was given an answer that must not be. */
-    void check() throws FindingException {
-        FindingException found = finding;
+    void check() throws ViolationException {
+        ViolationException found = violation;
         if (found != null) {
             throw found;
         }
@@ -90,7 +90,7 @@ final class Traffic {
             thread.join();
         }
         threads.clear();
-        connections.forEach(WaitingClient::close);
+        connections.forEach(BlockingClient::close);
         connections.clear();
     }
 }

@@ -1,8 +1,8 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +18,11 @@ record Transfer(long number, int from, int to, long amount) {
     private static final String RECEIPT = "receipt-";
 
     static ItemKey account(int account) {
-        return Table.key(ACCOUNT + account);
+        return PowerOffTable.key(ACCOUNT + account);
     }
 
     static long balance(@Nullable Item account) {
-        return account == null ? 0 : Table.number(account, ItemForm.COUNT);
+        return account == null ? 0 : PowerOffTable.number(account, WorkloadItems.COUNT);
     }
 
     /** Returns whether transfers write the item. */
@@ -31,6 +31,6 @@ record Transfer(long number, int from, int to, long amount) {
     }
 
     ItemKey receipt() {
-        return Table.key(RECEIPT + number);
+        return PowerOffTable.key(RECEIPT + number);
     }
 }

@@ -2,7 +2,7 @@ package dev.stator.tools.poweroff;
 
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemKey;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,11 +24,11 @@ final class TransferChecker {
 
     private final Set<ItemKey> certain = new HashSet<>();
 
-    synchronized void made(Transfer transfer, Outcome outcome) {
+    synchronized void add(Transfer transfer, CallOutcome outcome) {
         if (!outcome.isRefused()) {
             possible.put(transfer.receipt(), transfer);
         }
-        if (outcome == Outcome.DONE) {
+        if (outcome == CallOutcome.DONE) {
             certain.add(transfer.receipt());
         }
     }
@@ -39,10 +39,10 @@ final class TransferChecker {
     }
 
     /** Checks the balances that one transaction has read. */
-    static void checkAudit(List<Long> balances) throws FindingException {
+    static void checkAudit(List<Long> balances) throws ViolationException {
         if (balances.size() != Transfer.ACCOUNTS
                 || balances.stream().mapToLong(Long::longValue).sum() != 0) {
-            throw new FindingException(
+            throw new ViolationException(
                     "a transaction has read half of a transfer: the balances are " + balances);
         }
     }
@@ -53,10 +53,10 @@ final class TransferChecker {
      * @return a balance that differs from the receipts; it may while a transaction without a
      *     coordinator is ended
      */
-    synchronized Optional<String> check(Map<ItemKey, Item> table) throws FindingException {
+    synchronized Optional<String> check(Map<ItemKey, Item> table) throws ViolationException {
         for (ItemKey receipt : certain) {
             if (!table.containsKey(receipt)) {
-                throw new FindingException("an acknowledged transaction is missing: " + receipt);
+                throw new ViolationException("an acknowledged transaction is missing: " + receipt);
             }
         }
         Map<ItemKey, Long> balances = new TreeMap<>();
@@ -69,7 +69,7 @@ final class TransferChecker {
                 balances.merge(Transfer.account(transfer.from()), -transfer.amount(), Long::sum);
                 balances.merge(Transfer.account(transfer.to()), transfer.amount(), Long::sum);
             } else if (Transfer.owns(key) && !balances.containsKey(key)) {
-                throw new FindingException(
+                throw new ViolationException(
                         "a transaction that was refused has taken effect: " + key);
             }
         }

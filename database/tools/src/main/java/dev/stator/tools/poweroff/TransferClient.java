@@ -1,11 +1,11 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.interchange.json.Json;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
-import dev.stator.tools.client.WaitingClient;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.model.history.WorkloadItems;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Makes transfers, and reads all accounts in one transaction now and then. */
-record TransferClient(WaitingClient node, Checkers checkers, SplittableRandom random)
-        implements Client {
+record TransferClient(BlockingClient node, Checkers checkers, SplittableRandom random)
+        implements LoadClient {
     private static final int ATTEMPTS_MAX = 3;
     private static final int AMOUNT_MAX = 1_000;
 
@@ -23,7 +23,7 @@ record TransferClient(WaitingClient node, Checkers checkers, SplittableRandom ra
     private static final int PAUSE_MILLIS_MAX = 300;
 
     @Override
-    public long step() throws FindingException, InterruptedException {
+    public long step() throws ViolationException, InterruptedException {
         if (random.nextInt(4) == 0) {
             audit();
         } else {
@@ -32,34 +32,35 @@ record TransferClient(WaitingClient node, Checkers checkers, SplittableRandom ra
         return random.nextInt(PAUSE_MILLIS_MAX);
     }
 
-    private void audit() throws FindingException, InterruptedException {
+    private void audit() throws ViolationException, InterruptedException {
         String gets =
                 IntStream.range(0, Transfer.ACCOUNTS)
                         .mapToObj(account ->
                                 "{\"Get\":{\"TableName\":\"%s\",\"Key\":%s}}"
                                         .formatted(
-                                                Table.NAME,
-                                                Table.keyJson(Transfer.account(account))))
+                                                PowerOffTable.NAME,
+                                                PowerOffTable.keyJson(Transfer.account(account))))
                         .collect(Collectors.joining(","));
-        Reply reply = Reply.of(node, "TransactGetItems", "{\"TransactItems\":[" + gets + "]}");
-        if (reply.outcome() == Outcome.DONE) {
+        CallResult reply =
+                CallResult.of(node, "TransactGetItems", "{\"TransactItems\":[" + gets + "]}");
+        if (reply.outcome() == CallOutcome.DONE) {
             List<Long> balances = new ArrayList<>();
             for (Json response : reply.answer().member("Responses").list()) {
                 balances.add(
                         Transfer.balance(
-                                Table.itemIfPresent(response.member("Item")).orElse(null)));
+                                PowerOffTable.itemIfPresent(response.member("Item")).orElse(null)));
             }
             TransferChecker.checkAudit(balances);
         }
     }
 
-    private void transfer() throws FindingException, InterruptedException {
+    private void transfer() throws ViolationException, InterruptedException {
         int from = random.nextInt(Transfer.ACCOUNTS);
         int to = (from + 1 + random.nextInt(Transfer.ACCOUNTS - 1)) % Transfer.ACCOUNTS;
         Transfer transfer =
                 new Transfer(checkers.nextNumber(), from, to, 1L + random.nextInt(AMOUNT_MAX));
-        Outcome outcome = send(request(transfer));
-        checkers.transfers().made(transfer, outcome);
+        CallOutcome outcome = send(request(transfer));
+        checkers.transfers().add(transfer, outcome);
         for (ItemKey key :
                 List.of(Transfer.account(from), Transfer.account(to), transfer.receipt())) {
             checkers.stream().written(key, transfer.number(), outcome);
@@ -67,13 +68,14 @@ record TransferClient(WaitingClient node, Checkers checkers, SplittableRandom ra
     }
 
     /** Repeats the request under its token, also some that are done: it must take effect once. */
-    private Outcome send(String request) throws FindingException, InterruptedException {
-        Outcome outcome = Reply.of(node, "TransactWriteItems", request).outcome();
-        boolean repeats =
-                outcome == Outcome.UNKNOWN || (outcome == Outcome.DONE && random.nextInt(8) == 0);
-        for (int attempts = 1; repeats && attempts < ATTEMPTS_MAX; attempts++) {
-            if (Reply.of(node, "TransactWriteItems", request).outcome() == Outcome.DONE) {
-                return Outcome.DONE;
+    private CallOutcome send(String request) throws ViolationException, InterruptedException {
+        CallOutcome outcome = CallResult.of(node, "TransactWriteItems", request).outcome();
+        boolean retries =
+                outcome == CallOutcome.UNKNOWN
+                        || (outcome == CallOutcome.DONE && random.nextInt(8) == 0);
+        for (int attempts = 1; retries && attempts < ATTEMPTS_MAX; attempts++) {
+            if (CallResult.of(node, "TransactWriteItems", request).outcome() == CallOutcome.DONE) {
+                return CallOutcome.DONE;
             }
         }
         return outcome;
@@ -89,9 +91,10 @@ record TransferClient(WaitingClient node, Checkers checkers, SplittableRandom ra
                         number,
                         add(transfer.from(), -transfer.amount(), number),
                         add(transfer.to(), transfer.amount(), number),
-                        Table.NAME,
-                        Table.json(
-                                ItemForm.item(transfer.receipt(), image, number, 0).attributes()));
+                        PowerOffTable.NAME,
+                        PowerOffTable.json(
+                                WorkloadItems.item(transfer.receipt(), image, number, 0)
+                                        .attributes()));
     }
 
     private static String add(int account, long amount, long number) {
@@ -100,8 +103,8 @@ record TransferClient(WaitingClient node, Checkers checkers, SplittableRandom ra
                    "ExpressionAttributeValues":{":w":{"N":"%d"},":v":{"S":"%d"},":n":{"N":"%d"}}}}\
         """
                 .formatted(
-                        Table.NAME,
-                        Table.keyJson(Transfer.account(account)),
+                        PowerOffTable.NAME,
+                        PowerOffTable.keyJson(Transfer.account(account)),
                         number,
                         number,
                         amount);

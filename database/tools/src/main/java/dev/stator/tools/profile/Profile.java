@@ -154,7 +154,7 @@ public final class Profile {
     public List<Map.Entry<String, Double>> threads() {
         Map<String, Double> nanos = new TreeMap<>();
         threads.forEach((name, thread) -> nanos.put(name, thread.nanos));
-        return most(nanos);
+        return descending(nanos);
     }
 
     /**
@@ -167,15 +167,15 @@ public final class Profile {
             thread.samplesByFrame.forEach((frame, count) ->
                     nanos.merge(frame, thread.nanos * count / thread.sampleCount, Double::sum));
         }
-        return most(nanos);
+        return descending(nanos);
     }
 
     /** Bytes allocated by the innermost frame of our own, the most first. */
     public List<Map.Entry<String, Double>> allocators() {
-        return most(allocatedByFrame);
+        return descending(allocatedByFrame);
     }
 
-    private static List<Map.Entry<String, Double>> most(Map<String, Double> costs) {
+    private static List<Map.Entry<String, Double>> descending(Map<String, Double> costs) {
         return costs.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .toList();

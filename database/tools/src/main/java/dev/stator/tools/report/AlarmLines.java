@@ -1,8 +1,8 @@
 package dev.stator.tools.report;
 
-import dev.stator.model.admin.WatchCall.Alarm;
-import dev.stator.model.admin.WatchCall.Alarms;
-import dev.stator.model.admin.WatchCall.AskedNode;
+import dev.stator.model.admin.MonitorCall.Alarm;
+import dev.stator.model.admin.MonitorCall.Alarms;
+import dev.stator.model.admin.MonitorCall.AskedNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ public record AlarmLines(Alarms answer) {
     private static final int ENDED_MAX = 10;
 
     /** Returns whether every node has said that no alarm fires. */
-    public boolean isCalm() {
+    public boolean isClear() {
         return answer.alarms().isEmpty() && missing().isEmpty();
     }
 
@@ -31,7 +31,7 @@ public record AlarmLines(Alarms answer) {
         };
     }
 
-    public String forPeople() {
+    public String asText() {
         List<String> lines = new ArrayList<>();
         for (Alarm alarm : answer.alarms()) {
             lines.add(

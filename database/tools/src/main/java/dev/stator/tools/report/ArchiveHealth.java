@@ -20,10 +20,10 @@ record ArchiveHealth(Archive archive) {
     private static final long LAG_SECONDS_MAX = 300;
 
     /** For so long a new epoch is named in the healthy line. */
-    private static final Duration EPOCH_IS_NEWS = Duration.ofDays(1);
+    private static final Duration NEW_EPOCH_AGE_MAX = Duration.ofDays(1);
 
     /** The finding is repeated daily while the copy writes, and an idle copy writes hourly. */
-    private static final Duration COPY_IS_NEWS = Duration.ofHours(26);
+    private static final Duration COPY_FINDING_AGE_MAX = Duration.ofHours(26);
 
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>(LossTable.of(archive).problems());
@@ -91,7 +91,7 @@ record ArchiveHealth(Archive archive) {
         return archive.findings().reversed().stream()
                 .filter(finding ->
                         finding.kind().equals("LATE_WRITE")
-                                && isNews(finding.found(), Duration.ofDays(days)))
+                                && isRecent(finding.found(), Duration.ofDays(days)))
                 .findFirst()
                 .map(finding -> "; a wrong clock has cost restore points at " + finding.found())
                 .orElse("");
@@ -100,7 +100,8 @@ record ArchiveHealth(Archive archive) {
     private String copy() {
         return archive.findings().reversed().stream()
                 .filter(finding ->
-                        finding.kind().equals("COPY") && isNews(finding.found(), COPY_IS_NEWS))
+                        finding.kind().equals("COPY")
+                                && isRecent(finding.found(), COPY_FINDING_AGE_MAX))
                 .findFirst()
                 .map(finding -> "; " + finding.detail())
                 .orElse("");
@@ -108,7 +109,7 @@ record ArchiveHealth(Archive archive) {
 
     private String newEpoch() {
         return archive.epoch()
-                .filter(epoch -> isNews(epoch.epochBegan(), EPOCH_IS_NEWS))
+                .filter(epoch -> isRecent(epoch.epochBegan(), NEW_EPOCH_AGE_MAX))
                 .flatMap(epoch ->
                         epoch.epochCause()
                                 .map(cause ->
@@ -117,7 +118,7 @@ record ArchiveHealth(Archive archive) {
                 .orElse("");
     }
 
-    private boolean isNews(Instant time, Duration lifetime) {
+    private boolean isRecent(Instant time, Duration lifetime) {
         return archive.now().filter(time.plus(lifetime)::isAfter).isPresent();
     }
 

@@ -87,7 +87,7 @@ public final class ArchiveTable {
             lines.add(
                     "full copies of partitions to be taken: "
                             + status.wantedBases()
-                            + (status.wantedBases() == ArchiveCall.WANTED_BASES_MAX
+                            + (status.wantedBases() == ArchiveCall.WANTED_FULL_COPIES_MAX
                                     ? " or more"
                                     : ""));
         }

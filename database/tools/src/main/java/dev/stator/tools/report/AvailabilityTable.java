@@ -1,13 +1,13 @@
 package dev.stator.tools.report;
 
-import dev.stator.model.admin.WatchCall.Availability;
-import dev.stator.model.admin.WatchCall.MeasuredNode;
-import dev.stator.model.admin.WatchCall.MeasuredSubject;
-import dev.stator.model.admin.WatchCall.Point;
-import dev.stator.model.admin.WatchCall.Quality;
-import dev.stator.model.admin.WatchCall.Silence;
-import dev.stator.model.admin.WatchCall.Tallies;
-import dev.stator.model.admin.WatchCall.Tally;
+import dev.stator.model.admin.MonitorCall.Availability;
+import dev.stator.model.admin.MonitorCall.MeasuredNode;
+import dev.stator.model.admin.MonitorCall.MeasuredSubject;
+import dev.stator.model.admin.MonitorCall.Point;
+import dev.stator.model.admin.MonitorCall.Quality;
+import dev.stator.model.admin.MonitorCall.Silence;
+import dev.stator.model.admin.MonitorCall.Tallies;
+import dev.stator.model.admin.MonitorCall.Tally;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;
@@ -22,7 +22,7 @@ public final class AvailabilityTable {
     private static final int PERCENT_DIGITS = 3;
 
     /** Older silences of a node, or of the service, are only counted. */
-    private static final int SILENCES_MAX = 10;
+    private static final int OUTAGES_MAX = 10;
 
     private final Availability answer;
     private final List<String> lines = new ArrayList<>();
@@ -39,17 +39,20 @@ public final class AvailabilityTable {
         table.addSummary();
         table.addPoints();
         table.addSubjects(subjects);
-        table.addSilences();
+        table.addOutages();
         return String.join(System.lineSeparator(), table.lines);
     }
 
     private void addSummary() {
         double objective = answer.objective();
-        double silentSeconds = answer.silentSeconds().doubleValue();
+        double outageSeconds = answer.silentSeconds().doubleValue();
         double measuredSeconds = answer.measuredSeconds().doubleValue();
-        boolean isMissed = silentSeconds > measuredSeconds * (1 - objective);
+        boolean isMissed = outageSeconds > measuredSeconds * (1 - objective);
         for (Tally tally : List.of(answer.total().reads(), answer.total().writes())) {
-            isMissed |= tally.quality().filter(told -> told.availability() < objective).isPresent();
+            isMissed |=
+                    tally.quality()
+                            .filter(quality -> quality.availability() < objective)
+                            .isPresent();
         }
         List<String> gaps = gaps();
         String verdict = hasRequests(answer.total()) ? "met" : "no requests";
@@ -65,7 +68,7 @@ public final class AvailabilityTable {
         lines.add(summary("writes", answer.total().writes()));
         lines.add(
                 "time    %s without an answer from any router, of %s measured"
-                        .formatted(duration(silentSeconds), duration(measuredSeconds)));
+                        .formatted(duration(outageSeconds), duration(measuredSeconds)));
         answer.leaderlessSeconds()
                 .filter(seconds -> seconds.signum() != 0)
                 .ifPresent(seconds ->
@@ -128,19 +131,19 @@ public final class AvailabilityTable {
         for (Point point : points) {
             double all = point.silentSeconds().doubleValue();
             double some = point.partlySilentSeconds().doubleValue();
-            List<String> silent = new ArrayList<>();
+            List<String> outages = new ArrayList<>();
             if (all > 0) {
-                silent.add(duration(all) + " from any router");
+                outages.add(duration(all) + " from any router");
             }
             if (some > all) {
-                silent.add(duration(some - all) + " from some");
+                outages.add(duration(some - all) + " from some");
             }
             String row =
                     row(
                             Instant.ofEpochSecond(point.time()).toString(),
                             NAME_WIDTH,
                             point.tallies());
-            lines.add((row + "  " + String.join(", ", silent)).stripTrailing());
+            lines.add((row + "  " + String.join(", ", outages)).stripTrailing());
         }
     }
 
@@ -160,27 +163,27 @@ public final class AvailabilityTable {
         return (subject.account() + " " + subject.name()).strip();
     }
 
-    private void addSilences() {
+    private void addOutages() {
         int before = lines.size();
-        addSilences("any router", answer.silences());
+        addOutages("any router", answer.silences());
         for (MeasuredNode node : answer.nodes()) {
-            addSilences("node " + node.asked().name(), node.silences());
+            addOutages("node " + node.asked().name(), node.silences());
         }
         if (lines.size() > before) {
             lines.add(before, "");
         }
     }
 
-    private void addSilences(String who, List<Silence> all) {
-        int first = Math.max(0, all.size() - SILENCES_MAX);
+    private void addOutages(String who, List<Silence> all) {
+        int first = Math.max(0, all.size() - OUTAGES_MAX);
         if (first > 0) {
             lines.add(
                     "no answer from %s %d times before these; --json lists them"
                             .formatted(who, first));
         }
-        for (Silence silence : all.subList(first, all.size())) {
+        for (Silence outage : all.subList(first, all.size())) {
             String cause =
-                    switch (silence.cause().orElse("")) {
+                    switch (outage.cause().orElse("")) {
                         case "STOPPED" -> ": it was stopped";
                         case "DIED" -> ": it was killed, or its machine failed";
                         case "FROZEN" -> ": it was frozen";
@@ -188,12 +191,12 @@ public final class AvailabilityTable {
                         case "UNHEARD" -> " so far: the others get no messages from it";
                         default -> "";
                     };
-            double seconds = silence.to().doubleValue() - silence.from().doubleValue();
+            double seconds = outage.to().doubleValue() - outage.from().doubleValue();
             lines.add(
                     "no answer from %s at %s for %s%s"
                             .formatted(
                                     who,
-                                    Instant.ofEpochSecond(silence.from().longValue()),
+                                    Instant.ofEpochSecond(outage.from().longValue()),
                                     duration(seconds),
                                     cause));
         }

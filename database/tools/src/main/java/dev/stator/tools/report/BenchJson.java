@@ -3,9 +3,9 @@ package dev.stator.tools.report;
 import dev.stator.tools.load.BenchPlan;
 import dev.stator.tools.load.BenchResult;
 import dev.stator.tools.load.Operation;
-import dev.stator.tools.load.Pace;
+import dev.stator.tools.load.Pacing;
 import dev.stator.tools.load.Ratio;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.Workload;
 import java.io.StringWriter;
 import java.util.List;
@@ -63,10 +63,10 @@ public final class BenchJson {
         json.writeNumberProperty("warmUpSeconds", plan.timing().warmUpSeconds());
         json.writeNumberProperty("seconds", plan.timing().seconds());
         json.writeNumberProperty("rounds", plan.timing().rounds());
-        if (plan.timing().pace() instanceof Pace.OpenLoop open) {
+        if (plan.timing().pacing() instanceof Pacing.OpenLoop open) {
             json.writeNumberProperty("requestsPerSecond", open.requestsPerSecond());
         }
-        BenchPlan.Data first = plan.data().getFirst();
+        BenchPlan.DataSet first = plan.data().getFirst();
         json.writeNumberProperty("keys", first.space().keys());
         json.writeNumberProperty("itemBytes", first.tables().itemBytes());
         json.writeStringProperty("values", first.tables().values().label());
@@ -76,7 +76,7 @@ public final class BenchJson {
     }
 
     private void writeSeries(BenchResult.Series series) {
-        Tally total = series.total();
+        RequestStats total = series.total();
         json.writeStartObject();
         json.writeStringProperty("workload", series.workload().label());
         json.writeStringProperty("endpoint", series.endpoint().name());
@@ -100,8 +100,8 @@ public final class BenchJson {
         series.compilerShare().ifPresent(share -> json.writeNumberProperty("compilerShare", share));
         json.writeNumberProperty("clientMicrosPerRequest", series.clientMicrosPerRequest());
         json.writeArrayPropertyStart("requestsPerSecondByRound");
-        for (BenchResult.Measured slice : series.slices()) {
-            json.writeNumber(slice.tally().requestsPerSecond());
+        for (BenchResult.SliceResult slice : series.slices()) {
+            json.writeNumber(slice.stats().requestsPerSecond());
         }
         json.writeEndArray();
         json.writeEndObject();

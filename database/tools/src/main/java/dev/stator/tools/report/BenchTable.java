@@ -2,7 +2,7 @@ package dev.stator.tools.report;
 
 import dev.stator.tools.load.BenchResult;
 import dev.stator.tools.load.Ratio;
-import dev.stator.tools.load.Tally;
+import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.Workload;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class BenchTable {
         StringBuilder text = new StringBuilder();
         appendTable(measured, text);
         for (BenchResult.Series series : measured) {
-            Tally total = series.total();
+            RequestStats total = series.total();
             if (total.errorCount() > 0) {
                 text.append("errors, ").append(name(series)).append(": ");
                 text.append(errors(total.errors())).append('\n');
@@ -70,7 +70,7 @@ public final class BenchTable {
     }
 
     private static List<String> row(BenchResult.Series series) {
-        Tally total = series.total();
+        RequestStats total = series.total();
         Histogram latency = total.latencyMicros();
         return List.of(
                 series.workload().label(),

@@ -38,20 +38,20 @@ public final class GroupTable {
     }
 
     private static String described(Replica member) {
-        List<String> remarks = new ArrayList<>();
+        List<String> labels = new ArrayList<>();
         if (!member.role().equals("STORAGE")) {
-            remarks.add(member.role().toLowerCase(Locale.ROOT));
+            labels.add(member.role().toLowerCase(Locale.ROOT));
         }
-        boolean isFlawed = member.state().isPresent() && !member.is(ReplicaState.OK);
+        boolean hasProblem = member.state().isPresent() && !member.is(ReplicaState.OK);
         if (member.is(ReplicaState.AWAY)) {
-            remarks.add(NodeTable.DOWN);
-        } else if (isFlawed) {
-            remarks.add(member.state().orElseThrow().name().toLowerCase(Locale.ROOT));
+            labels.add(NodeTable.DOWN);
+        } else if (hasProblem) {
+            labels.add(member.state().orElseThrow().name().toLowerCase(Locale.ROOT));
         }
         // One entry is the least that the server says of a member that does not follow the log.
-        boolean showsLag = member.missingEntries() > (isFlawed ? 1 : 0);
+        boolean showsLag = member.missingEntries() > (hasProblem ? 1 : 0);
         return member.node()
-                + (remarks.isEmpty() ? "" : " (" + String.join(", ", remarks) + ")")
+                + (labels.isEmpty() ? "" : " (" + String.join(", ", labels) + ")")
                 + (showsLag ? " -" + member.missingEntries() : "");
     }
 }

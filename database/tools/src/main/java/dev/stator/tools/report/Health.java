@@ -4,6 +4,7 @@ import dev.stator.model.admin.ArchiveCall.Archive;
 import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.model.admin.GroupCall.Replica;
 import dev.stator.model.admin.GroupCall.ReplicaState;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.NodeCall.CountedReplicas;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
@@ -15,7 +16,6 @@ import dev.stator.model.admin.ScrubCall.ScrubStatus;
 import dev.stator.model.admin.ScrubCall.ScrubbedGroup;
 import dev.stator.model.admin.ScrubCall.ScrubbedNode;
 import dev.stator.model.admin.ScrubCall.Scrubs;
-import dev.stator.model.admin.WatchCall;
 import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -53,21 +53,21 @@ public final class Health {
      * A report of a leader counts the writes on their way as lag. This is a second of the writes at
      * which a partition is split, so a member with less catches up at once.
      */
-    private static final int ENTRIES_UNDER_WAY_MAX = 1_000;
+    private static final int ENTRIES_IN_FLIGHT_MAX = 1_000;
 
     /** By the number of replicas that are whole, or may be. */
     private static final List<Kind> SHORTAGES =
             List.of(Kind.NO_WHOLE_REPLICA, Kind.ONE_WHOLE_REPLICA, Kind.TWO_WHOLE_REPLICAS);
 
     private final long answeringNodes;
-    private final Set<String> unanswering = new TreeSet<>();
-    private final Map<Cause, Problem> problems =
-            new TreeMap<>(Comparator.comparing(Cause::kind).thenComparing(Cause::node));
+    private final Set<String> downNodes = new TreeSet<>();
+    private final Map<ProblemKey, Problem> problems =
+            new TreeMap<>(Comparator.comparing(ProblemKey::kind).thenComparing(ProblemKey::node));
 
     /** The causes of the replicas that are not whole. */
-    private final Set<Problem> flawed = new HashSet<>();
+    private final Set<Problem> replicaProblems = new HashSet<>();
 
-    private final List<String> remarks = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private List<String> invalidFiles = List.of();
     private long partitions;
 
@@ -81,7 +81,7 @@ public final class Health {
 
     private Optional<ArchiveHealth> archive = Optional.empty();
 
-    private record Cause(Kind kind, String node) {}
+    private record ProblemKey(Kind kind, String node) {}
 
     private enum Status {
         HEALTHY,
@@ -94,7 +94,7 @@ public final class Health {
         answeringNodes = nodes.nodes().stream().filter(ListedNode::isAnswering).count();
         nodes.nodes().stream()
                 .filter(node -> !node.isAnswering())
-                .forEach(node -> unanswering.add(node.name()));
+                .forEach(node -> downNodes.add(node.name()));
     }
 
     /** Begins with the nodes that the control plane has listed; all groups are to follow. */
@@ -103,7 +103,7 @@ public final class Health {
         List<ListedNode> memDs =
                 nodes.nodes().stream().filter(node -> node.roles().contains("memds")).toList();
         if (!memDs.isEmpty() && memDs.stream().noneMatch(ListedNode::isAnswering)) {
-            health.note(Kind.NO_MEMDS, "", "routers cannot find tables");
+            health.addProblem(Kind.NO_MEMDS, "", "routers cannot find tables");
         }
         return health;
     }
@@ -111,12 +111,12 @@ public final class Health {
     /**
      * Returns what can be said from the view of one node, where the control plane does not answer.
      */
-    public static Health withoutQuorum(Nodes heard) {
-        Health health = new Health(heard);
-        health.note(Kind.NO_QUORUM, "", NodeTable.hearing(heard).orElse(""));
-        for (ListedNode node : heard.nodes()) {
+    public static Health withoutQuorum(Nodes view) {
+        Health health = new Health(view);
+        health.addProblem(Kind.NO_QUORUM, "", NodeTable.reachability(view).orElse(""));
+        for (ListedNode node : view.nodes()) {
             if (!node.isAnswering()) {
-                health.note(Kind.AWAY, node.name(), "");
+                health.addProblem(Kind.AWAY, node.name(), "");
             }
             node.counted().ifPresent(counted -> health.add(node, counted));
         }
@@ -127,45 +127,45 @@ public final class Health {
         long damaged = counted.damagedReplicas();
         long incomplete = node.replicas() - counted.wholeReplicas() - damaged;
         if (damaged > 0) {
-            note(Kind.DAMAGED, node.name(), Problem.counted(damaged, "partition"));
+            addProblem(Kind.DAMAGED, node.name(), Problem.counted(damaged, "partition"));
         }
         if (incomplete > 0) {
-            note(Kind.INCOMPLETE, node.name(), Problem.counted(incomplete, "partition"));
+            addProblem(Kind.INCOMPLETE, node.name(), Problem.counted(incomplete, "partition"));
         }
     }
 
-    private Problem note(Kind kind, String node, String detail) {
+    private Problem addProblem(Kind kind, String node, String detail) {
         return problems.computeIfAbsent(
-                new Cause(kind, node), _ -> new Problem(kind, node, detail));
+                new ProblemKey(kind, node), _ -> new Problem(kind, node, detail));
     }
 
     public void add(Group group) {
         partitions++;
         if (group.leader().isEmpty()) {
-            note(Kind.NO_LEADER, "", "").add(group.group(), group.table());
+            addProblem(Kind.NO_LEADER, "", "").add(group.group(), group.table());
         }
         for (Replica member : group.members()) {
             if (member.is(ReplicaState.LACKS_RECORDS)) {
-                note(Kind.LACKS_RECORDS, member.node(), "").add(group.group(), group.table());
+                addProblem(Kind.LACKS_RECORDS, member.node(), "").add(group.group(), group.table());
             }
         }
-        List<Optional<Kind>> flaws =
+        List<Optional<Kind>> kinds =
                 group.members().stream()
                         .filter(member -> member.role().equals("STORAGE"))
-                        .map(this::flaw)
+                        .map(this::problemOf)
                         .toList();
-        int whole = (int) flaws.stream().filter(Optional::isEmpty).count();
-        int unknown = (int) flaws.stream().filter(Optional.of(Kind.UNKNOWN)::equals).count();
-        if (whole + unknown < REPLICAS) {
-            note(SHORTAGES.get(whole + unknown), "", "").add(group.group(), group.table());
+        int intact = (int) kinds.stream().filter(Optional::isEmpty).count();
+        int unknown = (int) kinds.stream().filter(Optional.of(Kind.UNKNOWN)::equals).count();
+        if (intact + unknown < REPLICAS) {
+            addProblem(SHORTAGES.get(intact + unknown), "", "").add(group.group(), group.table());
         }
-        if (whole < REPLICAS) {
+        if (intact < REPLICAS) {
             for (Replica member : group.members()) {
-                flaw(member)
+                problemOf(member)
                         .ifPresent(kind -> {
-                            Problem cause = note(kind, member.node(), "");
+                            Problem cause = addProblem(kind, member.node(), "");
                             cause.add(group.group(), group.table());
-                            flawed.add(cause);
+                            replicaProblems.add(cause);
                         });
             }
         }
@@ -176,36 +176,37 @@ public final class Health {
         for (ScrubbedGroup group : scrubs.groups()) {
             findings += group.findings().size();
             Optional<ScrubStatus> status = group.status();
-            status.filter(told -> told.verified().isPresent())
-                    .ifPresent(told ->
+            status.filter(scrub -> scrub.verified().isPresent())
+                    .ifPresent(scrub ->
                             oldestSeconds =
                                     OptionalLong.of(
-                                            Math.max(oldestSeconds.orElse(0), told.ageSeconds())));
+                                            Math.max(oldestSeconds.orElse(0), scrub.ageSeconds())));
             if (group.findings().stream().anyMatch(Difference::open)) {
-                note(Kind.SCRUB_FINDING, "", "").add(group.group(), group.table());
+                addProblem(Kind.SCRUB_FINDING, "", "").add(group.group(), group.table());
             }
             if (status.filter(ScrubStatus::overdue).isPresent()) {
-                note(Kind.SCRUB_OVERDUE, "", "").add(group.group(), group.table());
+                addProblem(Kind.SCRUB_OVERDUE, "", "").add(group.group(), group.table());
             }
         }
         for (ScrubbedNode node : scrubs.nodes()) {
             if (!node.damagedFiles().isEmpty()) {
-                note(Kind.DAMAGED_FILES, node.node(), String.join(", ", node.damagedFiles()));
+                addProblem(Kind.DAMAGED_FILES, node.node(), String.join(", ", node.damagedFiles()));
             }
         }
     }
 
     public void addArchive(Archive answer) {
-        ArchiveHealth told = new ArchiveHealth(answer);
-        archive = Optional.of(told);
-        told.problems().forEach(each -> problems.put(new Cause(each.kind(), each.node()), each));
+        ArchiveHealth health = new ArchiveHealth(answer);
+        archive = Optional.of(health);
+        health.problems()
+                .forEach(each -> problems.put(new ProblemKey(each.kind(), each.node()), each));
     }
 
     /** Notes the first table of each problem with each other region. */
     public void addReplication(Replication page) {
         page.ended()
                 .forEach(table ->
-                        note(
+                        addProblem(
                                 Kind.REPLICATION_ENDED,
                                 "",
                                 "table %s/%s: %s"
@@ -213,45 +214,45 @@ public final class Health {
                                                 table.account(), table.table(), table.describe())));
         page.lost()
                 .forEach(table ->
-                        note(
+                        addProblem(
                                 Kind.REPLICA_LOST,
                                 "",
                                 "table %s/%s: %s"
                                         .formatted(
                                                 table.account(), table.table(), table.describe())));
         for (ReplicatedTable table : page.tables()) {
-            for (PeerRegion peer : table.peers()) {
-                if (peer.lag().stale()) {
+            for (PeerRegion remote : table.peers()) {
+                if (remote.lag().stale()) {
                     String detail =
                             "table %s may lack the writes of %s of the last %d s"
                                     .formatted(
                                             ReplicationTable.nameOf(table),
-                                            peer.region(),
-                                            peer.lag().stalenessMillis().orElse(0L) / 1_000);
+                                            remote.region(),
+                                            remote.lag().stalenessMillis().orElse(0L) / 1_000);
                     problems.putIfAbsent(
-                            new Cause(Kind.REGION_STALE, peer.region()),
+                            new ProblemKey(Kind.REGION_STALE, remote.region()),
                             new Problem(Kind.REGION_STALE, "", detail));
                 }
-                if (peer.isBehind()) {
+                if (remote.isBehind()) {
                     String detail =
                             "a write to table %s waits for %s since %d s"
                                     .formatted(
                                             ReplicationTable.nameOf(table),
-                                            peer.region(),
-                                            peer.latencyMillis() / 1_000);
+                                            remote.region(),
+                                            remote.latencyMillis() / 1_000);
                     problems.putIfAbsent(
-                            new Cause(Kind.REPLICATION_BEHIND, peer.region()),
+                            new ProblemKey(Kind.REPLICATION_BEHIND, remote.region()),
                             new Problem(Kind.REPLICATION_BEHIND, "", detail));
                 }
-                if (!peer.state().isWorking()) {
+                if (!remote.state().isWorking()) {
                     String detail =
                             "table %s is %s for %s"
                                     .formatted(
                                             ReplicationTable.nameOf(table),
-                                            peer.state(),
-                                            peer.region());
+                                            remote.state(),
+                                            remote.region());
                     problems.putIfAbsent(
-                            new Cause(Kind.NOT_REPLICATED, peer.region()),
+                            new ProblemKey(Kind.NOT_REPLICATED, remote.region()),
                             new Problem(Kind.NOT_REPLICATED, "", detail));
                 }
             }
@@ -259,18 +260,18 @@ public final class Health {
     }
 
     public void addReplicationFailure(String cause) {
-        note(Kind.NOT_REPLICATED, "", "its state cannot be read: " + cause);
+        addProblem(Kind.NOT_REPLICATED, "", "its state cannot be read: " + cause);
     }
 
     /** Adds a line that leaves the verdict as it is. */
-    public void remark(String line) {
-        remarks.add(line);
+    public void warn(String line) {
+        warnings.add(line);
     }
 
-    public void add(WatchCall.Alarms fired) {
+    public void add(MonitorCall.Alarms fired) {
         fired.alarms().stream()
                 .filter(alarm -> alarm.name().equals("RouterWithoutKeys"))
-                .forEach(alarm -> note(Kind.ROUTER_WITHOUT_KEYS, "", alarm.message()));
+                .forEach(alarm -> addProblem(Kind.ROUTER_WITHOUT_KEYS, "", alarm.message()));
         invalidFiles =
                 fired.alarms().stream()
                         .filter(alarm -> INVALID_FILES.containsKey(alarm.name()))
@@ -281,7 +282,7 @@ public final class Health {
                                                 String.join(", ", alarm.nodes()),
                                                 alarm.message()))
                         .toList();
-        invalidFiles.forEach(this::remark);
+        invalidFiles.forEach(this::warn);
     }
 
     /** Returns the remarks on nodes that would not come back from a restart. */
@@ -290,11 +291,11 @@ public final class Health {
     }
 
     public boolean doAllNodesAnswer() {
-        return unanswering.isEmpty();
+        return downNodes.isEmpty();
     }
 
     /** Returns the end of a healthy cluster's line; empty before the scrub has anything to say. */
-    private String scrub() {
+    private String scrubSummary() {
         if (oldestSeconds.isEmpty() && findings == 0) {
             return "";
         }
@@ -308,21 +309,21 @@ public final class Health {
                 + (findings == 0 ? "no findings" : Problem.counted(findings, "closed finding"));
     }
 
-    private Optional<Kind> flaw(Replica member) {
+    private Optional<Kind> problemOf(Replica member) {
         if (member.state().isEmpty()) {
             return Optional.of(
-                    unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
+                    downNodes.contains(member.node()) ? Kind.AWAY : problemByReport(member));
         }
         ReplicaState state = member.state().get();
         if (state == ReplicaState.OK || state == ReplicaState.LACKS_RECORDS) {
-            unanswering.remove(member.node()); // It has come back since the nodes were listed.
+            downNodes.remove(member.node()); // It has come back since the nodes were listed.
         }
         return switch (state) {
             case OK, LACKS_RECORDS ->
                     member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
             case BEHIND, INCOMPLETE, MISSING, DAMAGED, STOPPED, AWAY ->
                     Optional.of(Kind.valueOf(state.name()));
-            case UNKNOWN -> Optional.of(flawByReport(member));
+            case UNKNOWN -> Optional.of(problemByReport(member));
         };
     }
 
@@ -330,8 +331,8 @@ public final class Health {
      * Below feature level 9 there are only reports, which can show a flaw but not that there is
      * none.
      */
-    private static Kind flawByReport(Replica member) {
-        return member.missingEntries() > ENTRIES_UNDER_WAY_MAX ? Kind.BEHIND : Kind.UNKNOWN;
+    private static Kind problemByReport(Replica member) {
+        return member.missingEntries() > ENTRIES_IN_FLIGHT_MAX ? Kind.BEHIND : Kind.UNKNOWN;
     }
 
     private Status status() {
@@ -344,7 +345,7 @@ public final class Health {
     }
 
     public boolean hasQuorum() {
-        return !problems.containsKey(new Cause(Kind.NO_QUORUM, ""));
+        return !problems.containsKey(new ProblemKey(Kind.NO_QUORUM, ""));
     }
 
     public long answeringNodes() {
@@ -366,14 +367,15 @@ public final class Health {
      *
      * @return the lines of these problems
      */
-    public List<String> setLossesAside() {
-        List<Problem> aside = new ArrayList<>();
+    public List<String> excludeLosses() {
+        List<Problem> excluded = new ArrayList<>();
         for (Kind kind : List.of(Kind.BACKUP_LOST, Kind.WINDOW_LOST, Kind.ARCHIVE_FINDING)) {
-            if (kind != Kind.ARCHIVE_FINDING || !aside.isEmpty()) {
-                Optional.ofNullable(problems.remove(new Cause(kind, ""))).ifPresent(aside::add);
+            if (kind != Kind.ARCHIVE_FINDING || !excluded.isEmpty()) {
+                Optional.ofNullable(problems.remove(new ProblemKey(kind, "")))
+                        .ifPresent(excluded::add);
             }
         }
-        return aside.stream().map(Problem::message).toList();
+        return excluded.stream().map(Problem::message).toList();
     }
 
     /**
@@ -383,9 +385,9 @@ public final class Health {
     public List<String> problemLines() {
         Map<Problem, String> lines = new LinkedHashMap<>();
         problems.values().forEach(problem -> lines.put(problem, problem.message()));
-        Problem shortage = problems.get(new Cause(Kind.TWO_WHOLE_REPLICAS, ""));
-        if (shortage != null && flawed.size() == 1) {
-            Problem cause = flawed.iterator().next();
+        Problem shortage = problems.get(new ProblemKey(Kind.TWO_WHOLE_REPLICAS, ""));
+        if (shortage != null && replicaProblems.size() == 1) {
+            Problem cause = replicaProblems.iterator().next();
             cause.messageWith(shortage)
                     .ifPresent(line -> {
                         lines.remove(shortage);
@@ -395,8 +397,8 @@ public final class Health {
         return List.copyOf(lines.values());
     }
 
-    public String forPeople() {
-        return Stream.concat(Stream.of(verdict()), remarks.stream().map(line -> "note: " + line))
+    public String asText() {
+        return Stream.concat(Stream.of(verdict()), warnings.stream().map(line -> "note: " + line))
                 .collect(Collectors.joining(System.lineSeparator()));
     }
 
@@ -406,12 +408,12 @@ public final class Health {
             return "healthy: %s, each with a leader and three complete replicas%s%s"
                     .formatted(
                             Problem.counted(partitions, "partition"),
-                            unanswering.isEmpty()
+                            downNodes.isEmpty()
                                     ? ""
                                     : "; no answer from "
-                                            + String.join(", ", unanswering)
+                                            + String.join(", ", downNodes)
                                             + ", which no partition needs",
-                            scrub() + archive.map(ArchiveHealth::summary).orElse(""));
+                            scrubSummary() + archive.map(ArchiveHealth::summary).orElse(""));
         }
         String head =
                 status() == Status.UNKNOWN
@@ -435,13 +437,14 @@ public final class Health {
             archive.map(ArchiveHealth::lagSeconds)
                     .orElse(OptionalLong.empty())
                     .ifPresent(seconds -> out.writeNumberProperty("ArchiveLagSeconds", seconds));
-            archive.ifPresent(told -> out.writeBooleanProperty("HasArchive", !told.isMissing()));
+            archive.ifPresent(
+                    health -> out.writeBooleanProperty("HasArchive", !health.isMissing()));
             out.writeArrayPropertyStart("Problems");
             problems.values().forEach(problem -> problem.write(out));
             out.writeEndArray();
-            if (!remarks.isEmpty()) {
+            if (!warnings.isEmpty()) {
                 out.writeArrayPropertyStart("Remarks");
-                remarks.forEach(out::writeString);
+                warnings.forEach(out::writeString);
                 out.writeEndArray();
             }
             out.writeEndObject();

@@ -16,7 +16,7 @@ public final class HotTable {
     private static final String ROW = "%-12s  %-30s %-6s %10s %11s %9s %10s  %s";
 
     /** Characters that a terminal would obey, or that change the order of a line. */
-    private static final Pattern UNSEEN = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     private final List<String> lines = new ArrayList<>();
     private final double seconds;
@@ -139,7 +139,8 @@ public final class HotTable {
     private static String quoted(String key) {
         String escaped = key.replace("\\", "\\\\").replace("\"", "\\\"");
         return '"'
-                + UNSEEN.matcher(escaped)
+                + UNPRINTABLE
+                        .matcher(escaped)
                         .replaceAll(found -> format("\\\\u%04x", found.group().codePointAt(0)))
                 + '"';
     }

@@ -40,7 +40,7 @@ public record JobTable(List<Job> jobs) {
         return jobs.stream().filter(job -> job.ended().isEmpty()).map(JobTable::row).toList();
     }
 
-    public String forPeople() {
+    public String asText() {
         List<String> lines = new ArrayList<>();
         lines.add(ROW.formatted("job", "state", "started", "done", "items", "MiB", "what"));
         jobs.forEach(job -> lines.add(row(job)));

@@ -44,32 +44,34 @@ public final class NodeTable {
                                     "node %s has damaged or stopped replicas: %d"
                                             .formatted(node.name(), damaged)));
         }
-        hearing(page).ifPresent(lines::add);
+        reachability(page).ifPresent(lines::add);
         return String.join(System.lineSeparator(), lines);
     }
 
     /** Says in one clause whom the asked node hears, where the control plane was not asked. */
-    static Optional<String> hearing(Nodes page) {
-        return page.heardBy().map(self -> hearing(self, page.nodes()));
+    static Optional<String> reachability(Nodes page) {
+        return page.heardBy().map(self -> reachability(self, page.nodes()));
     }
 
-    private static String hearing(String self, List<ListedNode> nodes) {
-        List<String> heard =
+    private static String reachability(String self, List<ListedNode> nodes) {
+        List<String> reachable =
                 nodes.stream()
                         .filter(node -> node.isAnswering() && !node.name().equals(self))
                         .map(ListedNode::name)
                         .toList();
-        List<String> unheard =
+        List<String> unreachable =
                 nodes.stream().filter(node -> !node.isAnswering()).map(ListedNode::name).toList();
         return "node %s reaches %s%s"
                 .formatted(
                         self,
-                        heard.isEmpty() ? "no other node" : String.join(", ", heard),
-                        unheard.isEmpty() ? "" : "; it cannot reach " + String.join(", ", unheard));
+                        reachable.isEmpty() ? "no other node" : String.join(", ", reachable),
+                        unreachable.isEmpty()
+                                ? ""
+                                : "; it cannot reach " + String.join(", ", unreachable));
     }
 
-    private static String row(ListedNode node, boolean isAsHeard) {
-        boolean isUncounted = isAsHeard && node.counted().isEmpty();
+    private static String row(ListedNode node, boolean isLocalView) {
+        boolean isUncounted = isLocalView && node.counted().isEmpty();
         return ROW.formatted(
                 node.name(),
                 node.zone(),

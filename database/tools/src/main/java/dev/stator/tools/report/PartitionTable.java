@@ -36,21 +36,21 @@ public final class PartitionTable {
                     new Sum("Splitting", each -> each.split().isEmpty() ? 0 : 1));
 
     /** The sums of a table or index, whose name begins with that of its table. */
-    private static final class Totals {
+    private static final class TableTotals {
         final long[] sums = new long[SUMS.size()];
         final int tableLength;
 
-        Totals(int tableLength) {
+        TableTotals(int tableLength) {
             this.tableLength = tableLength;
         }
     }
 
     /** By name, a space and account. Only the key has them, since there may be 250,000 tables. */
-    private final Map<String, Totals> tables = new TreeMap<>();
+    private final Map<String, TableTotals> tables = new TreeMap<>();
 
-    private final Rows rows;
+    private final RowBuffer rows;
 
-    public PartitionTable(Rows rows) {
+    public PartitionTable(RowBuffer rows) {
         this.rows = rows;
     }
 
@@ -60,7 +60,7 @@ public final class PartitionTable {
             if (table.map(each.table()::equals).orElse(true)) {
                 rows.add(
                         rows.isJson()
-                                ? OperatorCallJson.write(each).written()
+                                ? OperatorCallJson.write(each).serialize()
                                 : row(each).stripTrailing());
             }
         }
@@ -86,32 +86,32 @@ public final class PartitionTable {
         return PARTITION_ROW.formatted(
                 name(each),
                 each.group(),
-                shown(each.from()),
+                abbreviated(each.from()),
                 each.leader(),
                 each.items(),
                 each.sizeBytes(),
                 each.readsPerSecond(),
                 each.writesPerSecond(),
-                remark(each));
+                splitStatus(each));
     }
 
     public void sumUp(Partitions page) {
         for (Partition each : page.partitions()) {
-            Totals totals =
+            TableTotals totals =
                     tables.computeIfAbsent(
                             name(each) + " " + each.account(),
-                            _ -> new Totals(each.table().length()));
+                            _ -> new TableTotals(each.table().length()));
             Arrays.setAll(totals.sums, i -> totals.sums[i] + SUMS.get(i).term().applyAsLong(each));
         }
     }
 
     public void printTables(PrintStream out) throws IOException {
-        for (Map.Entry<String, Totals> table : tables.entrySet()) {
+        for (Map.Entry<String, TableTotals> table : tables.entrySet()) {
             String name = table.getKey().substring(0, table.getKey().lastIndexOf(' '));
             String account = table.getKey().substring(name.length() + 1);
             rows.add(
                     rows.isJson()
-                            ? tableJson(account, name, table.getValue()).written()
+                            ? tableJson(account, name, table.getValue()).serialize()
                             : tableRow(name, table.getValue()));
         }
         print(
@@ -128,13 +128,13 @@ public final class PartitionTable {
                 out);
     }
 
-    private static String tableRow(String name, Totals totals) {
+    private static String tableRow(String name, TableTotals totals) {
         List<Object> cells = new ArrayList<>(List.of(name));
         Arrays.stream(totals.sums).forEach(cells::add);
         return TABLE_ROW.formatted(cells.toArray());
     }
 
-    private static Json tableJson(String account, String name, Totals totals) {
+    private static Json tableJson(String account, String name, TableTotals totals) {
         String index = name.substring(Math.min(totals.tableLength + 1, name.length()));
         List<Json.Member> members = new ArrayList<>();
         members.add(new Json.Member("Account", new Json.Text(account)));
@@ -152,14 +152,14 @@ public final class PartitionTable {
         return partition.table() + (partition.index().isEmpty() ? "" : "/" + partition.index());
     }
 
-    private static String shown(String key) {
+    private static String abbreviated(String key) {
         if (key.isEmpty()) {
             return "(first)";
         }
         return key.length() > SHOWN_DIGITS ? key.substring(0, SHOWN_DIGITS) + "+" : key;
     }
 
-    private static String remark(Partition partition) {
+    private static String splitStatus(Partition partition) {
         return !partition.split().isEmpty()
                 ? partition.split()
                 : switch (partition.heat()) {

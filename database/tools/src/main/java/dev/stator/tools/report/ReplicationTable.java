@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record ReplicationTable(Replication answer) {
     private static final String ROW = "%-30s %-15s %-12s %10s %8s %-20s %5s %-20s %8s %-20s %7s";
 
-    public String forPeople() {
+    public String asText() {
 
         List<String> lines = new ArrayList<>();
         List<String> notes = new ArrayList<>();
@@ -36,8 +36,8 @@ public record ReplicationTable(Replication answer) {
                                 "received up to",
                                 "stale s"));
         for (ReplicatedTable table : answer.tables()) {
-            table.peers().forEach(peer -> lines.add(row(table, peer)));
-            table.peers().forEach(peer -> addNotes(nameOf(table), peer, notes));
+            table.peers().forEach(remote -> lines.add(row(table, remote)));
+            table.peers().forEach(remote -> addNotes(nameOf(table), remote, notes));
             if (table.roundOverdue()) {
                 notes.add(
                         "%s: round %d has not ended since %s, so no tombstones are purged"
@@ -84,31 +84,31 @@ public record ReplicationTable(Replication answer) {
         return table.account() + "/" + table.table();
     }
 
-    private static String row(ReplicatedTable table, PeerRegion peer) {
+    private static String row(ReplicatedTable table, PeerRegion remote) {
         return ROW.formatted(
                 nameOf(table),
-                peer.region(),
-                peer.state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                peer.latencyMillis(),
-                peer.pendingRecords(),
-                time(peer.arrivedUpTo()),
+                remote.region(),
+                remote.state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                remote.latencyMillis(),
+                remote.pendingRecords(),
+                time(remote.arrivedUpTo()),
                 table.round(),
-                time(peer.verified()),
-                peer.findingCount(),
-                time(peer.receivedUpTo()),
-                peer.lag()
+                time(remote.verified()),
+                remote.findingCount(),
+                time(remote.receivedUpTo()),
+                remote.lag()
                         .stalenessMillis()
                         .map(millis -> Long.toString(millis / 1_000))
                         .orElse("-"));
     }
 
-    private static void addNotes(String name, PeerRegion peer, List<String> notes) {
-        String prefix = name + " to " + peer.region() + ": ";
-        peer.cause().ifPresent(cause -> notes.add(prefix + cause.replaceAll("\\p{Cc}", " ")));
-        if (peer.state().isWorking() && !peer.lag().caughtUp()) {
-            notes.add("%s: this region has not caught up with %s".formatted(name, peer.region()));
+    private static void addNotes(String name, PeerRegion remote, List<String> notes) {
+        String prefix = name + " to " + remote.region() + ": ";
+        remote.cause().ifPresent(cause -> notes.add(prefix + cause.replaceAll("\\p{Cc}", " ")));
+        if (remote.state().isWorking() && !remote.lag().caughtUp()) {
+            notes.add("%s: this region has not caught up with %s".formatted(name, remote.region()));
         }
-        peer.findings()
+        remote.findings()
                 .forEach(found ->
                         notes.add(
                                 "%sfound at %s: %s"
@@ -116,10 +116,10 @@ public record ReplicationTable(Replication answer) {
                                                 prefix,
                                                 time(Optional.of(found.found())),
                                                 found.describe())));
-        if (peer.peerFindingCount() > 0) {
+        if (remote.peerFindingCount() > 0) {
             notes.add(
                     "%s: findings of region %s: %d; run this command there for their evidence"
-                            .formatted(name, peer.region(), peer.peerFindingCount()));
+                            .formatted(name, remote.region(), remote.peerFindingCount()));
         }
     }
 

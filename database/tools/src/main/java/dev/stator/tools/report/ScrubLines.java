@@ -19,7 +19,7 @@ final class ScrubLines {
     }
 
     /** Says what the last pass has compared, what it has left out, and how far the next one is. */
-    static String against(ScrubbedGroup group) {
+    static String coverage(ScrubbedGroup group) {
         List<String> parts = new ArrayList<>();
         group.lastPass().ifPresent(last -> addCoverage(last, parts));
         group.runningPass()

@@ -20,7 +20,7 @@ import java.util.Set;
 public final class ScrubTable {
     private static final String ROW = "%-9s %-30s %-18s %s";
 
-    private final Rows rows;
+    private final RowBuffer rows;
     private final Optional<String> table;
 
     /** Empty where all tables are listed. */
@@ -37,7 +37,7 @@ public final class ScrubTable {
      * @param table leaves out the nodes' files, and all groups but those of this table and its
      *     indexes
      */
-    public ScrubTable(Rows rows, Optional<String> table) throws IOException {
+    public ScrubTable(RowBuffer rows, Optional<String> table) throws IOException {
         this.rows = rows;
         this.table = table;
         rows.clear();
@@ -64,7 +64,7 @@ public final class ScrubTable {
 
     private void addRows(ScrubbedGroup group) throws IOException {
         if (rows.isJson()) {
-            rows.add(OperatorCallJson.write(group).written());
+            rows.add(OperatorCallJson.write(group).serialize());
             return;
         }
         rows.add(
@@ -72,7 +72,7 @@ public final class ScrubTable {
                         group.group(),
                         GroupTable.nameOf(group.table()),
                         group.status().map(ScrubLines::verified).orElse("unknown"),
-                        ScrubLines.against(group)));
+                        ScrubLines.coverage(group)));
         for (Difference finding : group.findings()) {
             rows.add("  " + ScrubLines.describe(finding));
         }
@@ -109,7 +109,7 @@ public final class ScrubTable {
         if (rows.isJson()) {
             printJson(List.of(), out);
         } else {
-            printForPeople(archive, out);
+            printText(archive, out);
         }
     }
 
@@ -117,7 +117,7 @@ public final class ScrubTable {
         return rows.isJson();
     }
 
-    void printForPeople(Optional<ScrubbedArchive> shown, PrintStream out) throws IOException {
+    void printText(Optional<ScrubbedArchive> shown, PrintStream out) throws IOException {
         out.println(ROW.formatted("partition", "table", "verified", "against"));
         rows.print(out);
         List<String> lines = new ArrayList<>();
@@ -127,7 +127,7 @@ public final class ScrubTable {
                                 .formatted(
                                         node.node(),
                                         node.files().map(ScrubTable::files).orElse("no answer"))));
-        shown.ifPresent(told -> lines.addAll(told.forPeople()));
+        shown.ifPresent(scrubbed -> lines.addAll(scrubbed.asText()));
         lines.addAll(losses.lines());
         if (!isOn) {
             lines.add("the scrub begins at feature level 9");
@@ -151,8 +151,8 @@ public final class ScrubTable {
         members.addAll(
                 OperatorCallJson.write(new Scrubs(isOn, List.of(), nodes, Optional.empty()))
                         .members());
-        archive.ifPresent(told -> members.add(new Json.Member("Archive", told.asJson())));
+        archive.ifPresent(scrubbed -> members.add(new Json.Member("Archive", scrubbed.asJson())));
         members.add(new Json.Member("Losses", new Json.Raw(Long.toString(lost))));
-        rows.printWithin(new Json.Obj(members).written(), out);
+        rows.printWithin(new Json.Obj(members).serialize(), out);
     }
 }

@@ -66,7 +66,7 @@ record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
                         .toList());
     }
 
-    List<String> forPeople() {
+    List<String> asText() {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "objects of the archive: "

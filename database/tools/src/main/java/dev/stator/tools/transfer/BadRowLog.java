@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
  * imported with the same flags. Guarded by the ledger that calls it.
  */
 final class BadRowLog implements AutoCloseable {
-    private final Consumer<BadRow> told;
+    private final Consumer<BadRow> listener;
     private final @Nullable RandomAccessFile file;
     private final Charset charset;
 
     /** Whether the file needs a byte-order mark to override the encoding of the flag. */
-    private final boolean isMarked;
+    private final boolean needsBom;
 
     /** The heading above the last row; null after resuming, when it is not known. */
-    private byte @Nullable [] heading;
+    private byte @Nullable [] header;
 
     /**
      * @param path null to only tell
@@ -46,11 +46,11 @@ final class BadRowLog implements AutoCloseable {
             long sizeBytes,
             @Nullable Charset encoding,
             List<Path> inputs,
-            Consumer<BadRow> told)
+            Consumer<BadRow> listener)
             throws IOException {
-        this.told = told;
-        isMarked = path != null && encoding != null && !suits(encoding, inputs);
-        charset = encoding == null || isMarked ? UTF_8 : encoding;
+        this.listener = listener;
+        needsBom = path != null && encoding != null && !suits(encoding, inputs);
+        charset = encoding == null || needsBom ? UTF_8 : encoding;
         file = path == null ? null : new RandomAccessFile(path.toFile(), "rw");
         if (file != null) {
             file.setLength(Math.min(sizeBytes, file.length()));
@@ -61,7 +61,7 @@ final class BadRowLog implements AutoCloseable {
     /** Whether all rows can be written in an encoding. A marked file may have any character. */
     private static boolean suits(Charset encoding, List<Path> inputs) throws IOException {
         for (Path input : inputs) {
-            if (Files.isRegularFile(input) && TextFile.isMarked(input)) {
+            if (Files.isRegularFile(input) && TextFile.hasByteOrderMark(input)) {
                 return encoding.equals(UTF_8);
             }
         }
@@ -80,18 +80,18 @@ final class BadRowLog implements AutoCloseable {
      * @param text in UTF-8; null where the fault is that something is missing
      */
     void add(BadRow row, @Nullable InputStream text) throws IOException {
-        told.accept(row);
+        listener.accept(row);
         if (file == null || text == null) {
             return;
         }
-        if (file.length() == 0 && isMarked) {
+        if (file.length() == 0 && needsBom) {
             file.write("\uFEFF".getBytes(UTF_8));
         }
         // An import leaves out a header that is repeated, as it is here after resuming.
-        if (row.heading().length > 0 && !Arrays.equals(heading, row.heading())) {
-            writeLine(new ByteArrayInputStream(row.heading()), file);
+        if (row.header().length > 0 && !Arrays.equals(header, row.header())) {
+            writeLine(new ByteArrayInputStream(row.header()), file);
         }
-        heading = row.heading();
+        header = row.header();
         writeLine(text, file);
     }
 

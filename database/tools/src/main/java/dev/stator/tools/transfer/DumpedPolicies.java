@@ -39,9 +39,9 @@ final class DumpedPolicies {
     private final String name;
     private final AttributeValue.M table;
     private final @Nullable AttributeValue stream;
-    private final TransferProgress progress;
+    private final ImportExportProgress progress;
 
-    DumpedPolicies(String name, AttributeValue.M table, TransferProgress progress) {
+    DumpedPolicies(String name, AttributeValue.M table, ImportExportProgress progress) {
         this.name = name;
         this.table = table;
         this.stream = Documents.member(table, "Stream");
@@ -63,22 +63,22 @@ final class DumpedPolicies {
     }
 
     /** Tells whom the lock keeps out. A node of an earlier release ignores OnlyForCaller. */
-    void reportLock(String tableArn, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
-        String present = needsLock() ? present(tableArn, client) : "";
-        if (present.contains(LOCK_ID)) {
+    void reportLock(String tableArn, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
+        String policy = needsLock() ? currentPolicy(tableArn, client) : "";
+        if (policy.contains(LOCK_ID)) {
             progress.note(
-                    present.contains("aws:PrincipalArn")
+                    policy.contains("aws:PrincipalArn")
                             ? "the table is closed to other keys until it has its policies"
                             : "the table is closed to readers until it has its policies, but other keys can write to it");
         }
     }
 
     /** Returns the table's policy; empty if it has none. */
-    private static String present(String tableArn, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private static String currentPolicy(String tableArn, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         try {
-            return client.call("GetResourcePolicy", encode(about(tableArn)))
+            return client.call("GetResourcePolicy", encode(requestFor(tableArn)))
                     .member("Policy")
                     .text();
         } catch (RefusedException e) {
@@ -92,10 +92,10 @@ final class DumpedPolicies {
     /**
      * Gives the stream its tags and its policy.
      *
-     * @throws TransferException if it lacks them. The table then keeps its lock
+     * @throws ImportExportException if it lacks them. The table then keeps its lock
      */
-    void protectStream(Json description, PatientClient client)
-            throws TransferException, InterruptedException {
+    void protectStream(Json description, RetryingClient client)
+            throws ImportExportException, InterruptedException {
         if (stream == null && Documents.member(table, "StreamSpecification") != null) {
             progress.note(
                     "the stream gets no tags and no policy, because the earlier version that wrote schema.json has left them out; put them again before clients write");
@@ -106,12 +106,12 @@ final class DumpedPolicies {
         }
         String arn = description.member("LatestStreamArn").text();
         if (arn.isEmpty()) {
-            throw new TransferException(unfinished("its stream is not enabled"));
+            throw new ImportExportException(unfinished("its stream is not enabled"));
         }
         progress.note("setting the tags and the policy of the stream");
         try {
             if (!tags.isEmpty()) {
-                AttributesBuilder request = about(arn);
+                AttributesBuilder request = requestFor(arn);
                 request.put("Tags", new AttributeValue.L(tags));
                 send("TagResource", request, client);
             }
@@ -122,11 +122,11 @@ final class DumpedPolicies {
     }
 
     /** Opens a table that an earlier run has loaded, unless that run came so far. */
-    void finish(String tableArn, PatientClient client)
-            throws TransferException, InterruptedException {
+    void finish(String tableArn, RetryingClient client)
+            throws ImportExportException, InterruptedException {
         try {
-            String present = present(tableArn, client);
-            if (present.isEmpty() || present.contains(LOCK_ID)) {
+            String policy = currentPolicy(tableArn, client);
+            if (policy.isEmpty() || policy.contains(LOCK_ID)) {
                 open(tableArn, client);
             }
         } catch (RefusedException e) {
@@ -135,14 +135,14 @@ final class DumpedPolicies {
     }
 
     /** Puts the table's own policy, or else removes the lock. */
-    void open(String tableArn, PatientClient client)
-            throws TransferException, InterruptedException {
+    void open(String tableArn, RetryingClient client)
+            throws ImportExportException, InterruptedException {
         try {
             if (Documents.member(table, POLICY) != null) {
                 progress.note("setting " + POLICY);
                 put(table, tableArn, "", client);
             } else if (needsLock()) {
-                send("DeleteResourcePolicy", about(tableArn), client);
+                send("DeleteResourcePolicy", requestFor(tableArn), client);
             }
         } catch (RefusedException e) {
             failUnlessInForce(e, "its policy is not set");
@@ -150,8 +150,9 @@ final class DumpedPolicies {
     }
 
     /** The restored policy may deny the retry of the call that has put it. The lock never does. */
-    private void failUnlessInForce(RefusedException refusal, String what) throws TransferException {
-        if (!refusal.isOfResourcePolicy()) {
+    private void failUnlessInForce(RefusedException refusal, String what)
+            throws ImportExportException {
+        if (!refusal.isPolicyDenial()) {
             throw refusal.asFailure(unfinished(what));
         }
     }
@@ -165,13 +166,13 @@ final class DumpedPolicies {
      * @param below what follows the table's name in the resource's old ARN
      */
     private void put(
-            @Nullable AttributeValue resource, String arn, String below, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+            @Nullable AttributeValue resource, String arn, String below, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         String policy = Documents.text(resource, POLICY);
         if (policy.isEmpty()) {
             return;
         }
-        AttributesBuilder request = about(arn);
+        AttributesBuilder request = requestFor(arn);
         request.put("Policy", new AttributeValue.S(policy));
         request.put("ConfirmRemoveSelfResourceAccess", new AttributeValue.Bool(true));
         request.put(
@@ -187,14 +188,14 @@ final class DumpedPolicies {
         }
     }
 
-    private static AttributesBuilder about(String arn) {
+    private static AttributesBuilder requestFor(String arn) {
         AttributesBuilder request = new AttributesBuilder();
         request.put("ResourceArn", new AttributeValue.S(arn));
         return request;
     }
 
-    private static void send(String operation, AttributesBuilder request, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private static void send(String operation, AttributesBuilder request, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         client.send(operation, encode(request));
         client.succeeded();
     }

@@ -2,7 +2,7 @@ package dev.stator.tools.transfer;
 
 import static dev.stator.tools.transfer.DumpedPolicies.encode;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.files.DescribedTable;
 import dev.stator.interchange.json.Documents;
 import dev.stator.interchange.json.Json;
@@ -40,25 +40,25 @@ final class DumpedTable {
     private static final String THROTTLING_TAG = "stator:throttling";
 
     private final String name;
-    private final AttributeValue.M wanted;
-    private final TransferProgress progress;
+    private final AttributeValue.M definition;
+    private final ImportExportProgress progress;
     private final DumpedPolicies policies;
     private final List<String> refused = new ArrayList<>();
 
     /** A call that changes one setting, unless the table's description shows it. */
-    private record Step(
-            String setting, String operation, AttributesBuilder request, Check isDone) {}
+    private record SettingUpdate(
+            String setting, String operation, AttributesBuilder request, DonePredicate isDone) {}
 
-    private interface Check {
+    private interface DonePredicate {
         boolean of(Json description)
-                throws RefusedException, TransferException, InterruptedException;
+                throws RefusedException, ImportExportException, InterruptedException;
     }
 
-    private DumpedTable(String name, AttributeValue.M wanted, TransferProgress progress) {
+    private DumpedTable(String name, AttributeValue.M definition, ImportExportProgress progress) {
         this.name = name;
-        this.wanted = wanted;
+        this.definition = definition;
         this.progress = progress;
-        this.policies = new DumpedPolicies(name, wanted, progress);
+        this.policies = new DumpedPolicies(name, definition, progress);
     }
 
     DumpedPolicies policies() {
@@ -66,8 +66,8 @@ final class DumpedTable {
     }
 
     /** Reads the definition in the folder of one table. */
-    static DumpedTable of(ImportPlan plan, TransferProgress progress)
-            throws IOException, TransferException {
+    static DumpedTable of(ImportPlan plan, ImportExportProgress progress)
+            throws IOException, ImportExportException {
         Path folder = plan.files().getFirst();
         List<DescribedTable> found =
                 plan.files().size() == 1 && Files.isDirectory(folder)
@@ -76,7 +76,7 @@ final class DumpedTable {
         // The description in a dynamodump has no such member.
         if (found.size() != 1
                 || Documents.text(found.getFirst().definition(), "BillingMode").isEmpty()) {
-            throw new TransferException(
+            throw new ImportExportException(
                     "--create takes the folder of one table that 'stator recover' has written;"
                             + " for other files, --key creates the table");
         }
@@ -86,17 +86,17 @@ final class DumpedTable {
     /** Returns the request that creates the table for the load. */
     byte[] createRequest() {
         List<AttributeValue> keyed =
-                new ArrayList<>(Documents.elements(wanted, "LocalSecondaryIndexes"));
-        keyed.add(wanted);
+                new ArrayList<>(Documents.elements(definition, "LocalSecondaryIndexes"));
+        keyed.add(definition);
         AttributesBuilder request = members("KeySchema", "LocalSecondaryIndexes", "TableClass");
         if (!hasOverlongKey()) {
-            Optional.ofNullable(Documents.member(wanted, SSE))
+            Optional.ofNullable(Documents.member(definition, SSE))
                     .ifPresent(it -> request.put(SSE, it));
         }
         request.put(DEFINITIONS, definitionsOf(keyed));
         request.put("BillingMode", new AttributeValue.S("PAY_PER_REQUEST"));
         List<AttributeValue> tags =
-                Documents.elements(wanted, "Tags").stream()
+                Documents.elements(definition, "Tags").stream()
                         .filter(tag -> !Documents.text(tag, "Key").equals(THROTTLING_TAG))
                         .toList();
         if (!tags.isEmpty()) {
@@ -108,7 +108,7 @@ final class DumpedTable {
 
     /** A stored table may have a key whose name is refused. That must not stop the load. */
     private boolean hasOverlongKey() {
-        AttributeValue sse = Documents.member(wanted, SSE);
+        AttributeValue sse = Documents.member(definition, SSE);
         return sse != null && Documents.text(sse, "KMSMasterKeyId").length() > KEY_ID_CHARS_MAX;
     }
 
@@ -122,7 +122,7 @@ final class DumpedTable {
             }
         }
         return new AttributeValue.L(
-                Documents.elements(wanted, DEFINITIONS).stream()
+                Documents.elements(definition, DEFINITIONS).stream()
                         .filter(it -> names.contains(Documents.text(it, "AttributeName")))
                         .toList());
     }
@@ -133,18 +133,20 @@ final class DumpedTable {
      *
      * @return the settings that the server has refused
      */
-    List<String> complete(PatientClient client) throws TransferException, InterruptedException {
+    List<String> complete(RetryingClient client)
+            throws ImportExportException, InterruptedException {
         try {
             String arn = awaitActive(client).member("TableArn").text();
-            for (Step step : steps(arn)) {
+            for (SettingUpdate step : steps(arn)) {
                 run(step, client);
             }
             policies.protectStream(awaitActive(client), client);
             // Expired items would reach a stream that has no policy yet.
             String expiry = "TimeToLiveSpecification";
-            if (Documents.member(wanted, expiry) != null) {
+            if (Documents.member(definition, expiry) != null) {
                 run(
-                        new Step(expiry, "UpdateTimeToLive", members(expiry), _ -> expires(client)),
+                        new SettingUpdate(
+                                expiry, "UpdateTimeToLive", members(expiry), _ -> expires(client)),
                         client);
             }
             awaitActive(client);
@@ -154,11 +156,11 @@ final class DumpedTable {
         }
     }
 
-    private List<Step> steps(String arn) {
-        List<Step> steps = new ArrayList<>();
-        if (Documents.text(wanted, "BillingMode").equals(PROVISIONED)) {
+    private List<SettingUpdate> steps(String arn) {
+        List<SettingUpdate> steps = new ArrayList<>();
+        if (Documents.text(definition, "BillingMode").equals(PROVISIONED)) {
             steps.add(
-                    new Step(
+                    new SettingUpdate(
                             "ProvisionedThroughput",
                             "UpdateTable",
                             members("BillingMode", "ProvisionedThroughput"),
@@ -167,31 +169,31 @@ final class DumpedTable {
                                             .text()
                                             .equals(PROVISIONED)));
         }
-        List<Step> indexes = new ArrayList<>();
+        List<SettingUpdate> indexes = new ArrayList<>();
         for (String kind : List.of(GLOBAL_INDEXES, VECTOR_INDEXES)) {
-            Documents.elements(wanted, kind)
+            Documents.elements(definition, kind)
                     .forEach(index -> indexes.add(stepOfIndex(kind, index)));
         }
         steps.addAll(indexes);
         for (String member : List.of("OnDemandThroughput", "DeletionProtectionEnabled")) {
-            steps.add(shown(member));
+            steps.add(unlessDescribed(member));
         }
         if (hasOverlongKey()) {
-            steps.add(repeatable(SSE, "UpdateTable"));
+            steps.add(idempotent(SSE, "UpdateTable"));
         }
-        steps.add(repeatable("WarmThroughput", "UpdateTable"));
-        steps.add(repeatable("PointInTimeRecoverySpecification", "UpdateContinuousBackups"));
+        steps.add(idempotent("WarmThroughput", "UpdateTable"));
+        steps.add(idempotent("PointInTimeRecoverySpecification", "UpdateContinuousBackups"));
         AttributesBuilder tagging = new AttributesBuilder();
-        tagging.put("Tags", new AttributeValue.L(Documents.elements(wanted, "Tags")));
+        tagging.put("Tags", new AttributeValue.L(Documents.elements(definition, "Tags")));
         tagging.put("ResourceArn", new AttributeValue.S(arn));
-        steps.add(new Step("Tags", "TagResource", tagging, _ -> false));
-        steps.add(shown("StreamSpecification")); // Its policy follows at once.
+        steps.add(new SettingUpdate("Tags", "TagResource", tagging, _ -> false));
+        steps.add(unlessDescribed("StreamSpecification")); // Its policy follows at once.
         steps.removeIf(step ->
-                !indexes.contains(step) && Documents.member(wanted, step.setting()) == null);
+                !indexes.contains(step) && Documents.member(definition, step.setting()) == null);
         return steps;
     }
 
-    private Step stepOfIndex(String kind, AttributeValue index) {
+    private SettingUpdate stepOfIndex(String kind, AttributeValue index) {
         String indexName = Documents.text(index, "IndexName");
         AttributesBuilder request = members();
         request.put(DEFINITIONS, definitionsOf(List.of(index)));
@@ -200,35 +202,38 @@ final class DumpedTable {
         request.put(
                 kind.equals(VECTOR_INDEXES) ? "VectorIndexUpdates" : "GlobalSecondaryIndexUpdates",
                 new AttributeValue.L(List.of(AttributeValue.M.of(Map.of("Create", index)))));
-        return new Step(
-                "index " + Shown.text(indexName),
+        return new SettingUpdate(
+                "index " + DisplayText.text(indexName),
                 "UpdateTable",
                 request,
                 table -> table.member(kind).texts("/IndexName").contains(indexName));
     }
 
-    private Step shown(String member) {
-        return new Step(
+    private SettingUpdate unlessDescribed(String member) {
+        return new SettingUpdate(
                 member,
                 "UpdateTable",
                 members(member),
-                table -> table.member(member).document().equals(Documents.member(wanted, member)));
+                table ->
+                        table.member(member)
+                                .document()
+                                .equals(Documents.member(definition, member)));
     }
 
-    private Step repeatable(String member, String operation) {
-        return new Step(member, operation, members(member), _ -> false);
+    private SettingUpdate idempotent(String member, String operation) {
+        return new SettingUpdate(member, operation, members(member), _ -> false);
     }
 
-    private boolean expires(PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private boolean expires(RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         return client.call("DescribeTimeToLive", encode(members()))
                 .at("/TimeToLiveDescription/TimeToLiveStatus")
                 .text()
                 .startsWith("ENABL");
     }
 
-    private void run(Step step, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private void run(SettingUpdate step, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         if (step.isDone().of(awaitActive(client))) {
             return;
         }
@@ -248,8 +253,8 @@ final class DumpedTable {
     }
 
     /** Returns the description, once the table and its global indexes are ACTIVE. */
-    private Json awaitActive(PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private Json awaitActive(RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         while (true) {
             Json table = TableKeys.describe(name, client);
             client.succeeded();
@@ -268,7 +273,7 @@ final class DumpedTable {
         AttributesBuilder request = new AttributesBuilder();
         request.put("TableName", new AttributeValue.S(name));
         for (String member : members) {
-            Optional.ofNullable(Documents.member(wanted, member))
+            Optional.ofNullable(Documents.member(definition, member))
                     .ifPresent(value -> request.put(member, value));
         }
         return request;

@@ -1,6 +1,6 @@
 package dev.stator.tools.transfer;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.JsonWriter;
 import dev.stator.interchange.json.TypedValues;
@@ -31,10 +31,10 @@ public final class Export {
 
     private final ExportPlan plan;
     private final OutputStream standardOutput;
-    private final TransferProgress progress;
+    private final ImportExportProgress progress;
     private final Pacer pacer;
 
-    public Export(ExportPlan plan, OutputStream standardOutput, TransferProgress progress) {
+    public Export(ExportPlan plan, OutputStream standardOutput, ImportExportProgress progress) {
         this.plan = plan;
         this.standardOutput = standardOutput;
         this.progress = progress;
@@ -45,10 +45,10 @@ public final class Export {
     public record Result(long items, double readUnits, String where) {}
 
     /** Runs it, or goes on with one that was interrupted. */
-    public Result run() throws IOException, InterruptedException, TransferException {
+    public Result run() throws IOException, InterruptedException, ImportExportException {
         ImportPlan.Destination from = plan.source();
-        try (ClientLoop loop = new ClientLoop(from.authorities())) {
-            Server server = new Server(loop, from.endpoint(), from.credentials());
+        try (ClientLoop loop = new ClientLoop(from.caBundle())) {
+            ServerAccess server = new ServerAccess(loop, from.endpoint(), from.credentials());
             try (ExportTarget target = new ExportTarget(plan, table(server), standardOutput)) {
                 try {
                     scan(server, target, target.begin(progress::note));
@@ -61,7 +61,7 @@ public final class Export {
                                     progress.note(
                                             "kept %s in %s; run the same command again to continue"
                                                     .formatted(
-                                                            Shown.counted(
+                                                            DisplayText.counted(
                                                                     target.state().items(), "item"),
                                                             file)));
                 }
@@ -69,8 +69,9 @@ public final class Export {
         }
     }
 
-    private TableKeys table(Server server) throws InterruptedException, TransferException {
-        try (PatientClient client = server.client()) {
+    private TableKeys table(ServerAccess server)
+            throws InterruptedException, ImportExportException {
+        try (RetryingClient client = server.client()) {
             return TableKeys.of(plan.table(), client);
         } catch (RefusedException e) {
             throw e.asFailure("table " + plan.table());
@@ -78,8 +79,8 @@ public final class Export {
     }
 
     /** An export that goes on keeps its segments, whatever the number of connections is. */
-    private void scan(Server server, ExportTarget target, ExportState begin)
-            throws IOException, InterruptedException, TransferException {
+    private void scan(ServerAccess server, ExportTarget target, ExportState begin)
+            throws IOException, InterruptedException, ImportExportException {
         int segments = begin.positions().size();
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(
@@ -104,36 +105,37 @@ public final class Export {
         }
     }
 
-    private static void rethrow(@Nullable Throwable cause) throws IOException, TransferException {
+    private static void rethrow(@Nullable Throwable cause)
+            throws IOException, ImportExportException {
         switch (cause) {
             case IOException e -> throw e;
-            case TransferException e -> throw e;
+            case ImportExportException e -> throw e;
             case RefusedException e -> throw e.asFailure("Scan");
             case null, default -> throw new IllegalStateException(cause);
         }
     }
 
-    private void scan(int segment, ExportState begin, Server server, ExportTarget target)
-            throws IOException, InterruptedException, TransferException, RefusedException {
-        try (PatientClient client = server.client()) {
+    private void scan(int segment, ExportState begin, ServerAccess server, ExportTarget target)
+            throws IOException, InterruptedException, ImportExportException, RefusedException {
+        try (RetryingClient client = server.client()) {
             String position = begin.positions().get(segment);
             while (!position.equals(ExportState.AT_END)) {
-                Page page =
+                ScanPage page =
                         page(
                                 client.call(
                                         "Scan",
                                         request(segment, begin.positions().size(), position)));
                 client.succeeded();
                 long units = (long) Math.ceil(page.readUnits());
-                server.patience().charged(units);
+                server.timeout().charged(units);
                 position = page.nextPosition();
                 ExportState state =
                         target.write(
                                 page.items(),
-                                new ExportState.Step(
+                                new ExportState.SegmentAdvance(
                                         segment, position, Math.round(2 * page.readUnits())));
-                progress.now(Double.NaN, state.items());
-                pacer.take(units);
+                progress.update(Double.NaN, state.items());
+                pacer.acquire(units);
             }
         }
     }
@@ -162,11 +164,11 @@ public final class Export {
      *
      * @param nextPosition as in {@link ExportState}
      */
-    private record Page(List<Item> items, String nextPosition, double readUnits) {}
+    private record ScanPage(List<Item> items, String nextPosition, double readUnits) {}
 
-    private static Page page(Json answer) throws TransferException {
+    private static ScanPage page(Json answer) throws ImportExportException {
         if (!(answer.member("Items") instanceof Json.Arr(List<Json> elements))) {
-            throw TransferException.ofAnswer(answer.written());
+            throw ImportExportException.ofAnswer(answer.serialize());
         }
         List<Item> items = new ArrayList<>(elements.size());
         try {
@@ -174,13 +176,13 @@ public final class Export {
                 items.add(element.item());
             }
         } catch (TypedValues.NotTypedException e) {
-            throw TransferException.ofAnswer(String.valueOf(e.getMessage()));
+            throw ImportExportException.ofAnswer(String.valueOf(e.getMessage()));
         }
         Json lastKey = answer.member("LastEvaluatedKey");
         String units = answer.at("/ConsumedCapacity/CapacityUnits").text();
-        return new Page(
+        return new ScanPage(
                 items,
-                lastKey.hasValues() ? lastKey.written() : ExportState.AT_END,
+                lastKey.hasValues() ? lastKey.serialize() : ExportState.AT_END,
                 units.isEmpty() ? 0 : Double.parseDouble(units));
     }
 }

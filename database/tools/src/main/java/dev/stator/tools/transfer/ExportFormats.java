@@ -6,7 +6,7 @@ import dev.stator.interchange.csv.CsvColumns;
 import dev.stator.interchange.files.ExportFolderWriter;
 import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.JsonWriter;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.interchange.text.GzipStream;
 import dev.stator.model.Item;
 import java.io.BufferedInputStream;
@@ -74,11 +74,11 @@ final class ExportFormats {
     }
 
     /** Shows the columns of a table of text the items in a file of compressed pages. */
-    static void see(Path pages, CsvColumns columns) throws IOException {
+    static void collectColumns(Path pages, CsvColumns columns) throws IOException {
         try (JsonLinesReader items =
-                new JsonLinesReader(decompressed(pages), pages.toString(), PlainTypes.NONE)) {
+                new JsonLinesReader(decompressed(pages), pages.toString(), TypeOverrides.NONE)) {
             for (ItemRecord record = items.next(); record != null; record = items.next()) {
-                columns.see(record.change().attributes());
+                columns.add(record.change().attributes());
             }
         } catch (BadRecordException e) {
             throw damaged(pages, e);
@@ -86,10 +86,10 @@ final class ExportFormats {
     }
 
     /** Writes a table of text, whose columns have seen all items. */
-    static void writeTable(Path pages, CsvColumns columns, char separator, OutputStream out)
+    static void writeCsv(Path pages, CsvColumns columns, char separator, OutputStream out)
             throws IOException {
         try (JsonLinesReader items =
-                new JsonLinesReader(decompressed(pages), pages.toString(), PlainTypes.NONE)) {
+                new JsonLinesReader(decompressed(pages), pages.toString(), TypeOverrides.NONE)) {
             columns.write(items, separator, out);
         } catch (BadRecordException e) {
             throw damaged(pages, e);

@@ -1,6 +1,6 @@
 package dev.stator.tools.transfer;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.OverlappingFileLockException;
@@ -60,40 +60,41 @@ final class ExportSpool implements AutoCloseable {
      */
     ExportState begin(ExportState first, boolean restart, Consumer<String> notes)
             throws IOException {
-        Optional<ExportState> left =
+        Optional<ExportState> saved =
                 restart || !Files.exists(statePath)
                         ? Optional.empty()
-                        : left(first.subject(), notes);
-        if (left.isEmpty()) {
+                        : resumableState(first.subject(), notes);
+        if (saved.isEmpty()) {
             Files.deleteIfExists(statePath);
         }
-        ExportState state = left.orElse(first);
+        ExportState state = saved.orElse(first);
         file.setLength(state.bytes());
         file.seek(state.bytes());
         return state;
     }
 
-    private Optional<ExportState> left(String subject, Consumer<String> notes) throws IOException {
+    private Optional<ExportState> resumableState(String subject, Consumer<String> notes)
+            throws IOException {
         Optional<ExportState> state = ExportState.decode(Files.readAllBytes(statePath));
-        String objection;
+        String problem;
         if (state.isEmpty() || state.get().bytes() > file.length()) {
-            objection = "is damaged";
+            problem = "is damaged";
         } else if (!state.get().subject().equals(subject)) {
-            objection = "is for another endpoint or table, or had other flags";
+            problem = "is for another endpoint or table, or had other flags";
         } else if (Files.getLastModifiedTime(statePath)
                 .toInstant()
                 .plus(PAUSE_MAX)
                 .isBefore(Instant.now())) {
-            objection = "is older than " + PAUSE_MAX.toHours() + " hours";
+            problem = "is older than " + PAUSE_MAX.toHours() + " hours";
         } else {
             notes.accept(
                     "the export of %s continues after %s; --restart starts over"
                             .formatted(
                                     state.get().began(),
-                                    Shown.counted(state.get().items(), "item")));
+                                    DisplayText.counted(state.get().items(), "item")));
             return state;
         }
-        notes.accept("the interrupted export in " + path + " " + objection + "; starting over");
+        notes.accept("the interrupted export in " + path + " " + problem + "; starting over");
         return Optional.empty();
     }
 

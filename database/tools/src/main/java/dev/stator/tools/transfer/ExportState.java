@@ -43,22 +43,22 @@ record ExportState(
      *
      * @param position where the segment goes on
      */
-    record Step(int segment, String position, long halfUnits) {}
+    record SegmentAdvance(int segment, String position, long halfUnits) {}
 
     static ExportState first(String subject, int segments) {
         return new ExportState(
                 subject, Instant.now(), 0, 0, 0, Collections.nCopies(segments, AT_START));
     }
 
-    ExportState after(Step step, long moreItems, long moreBytes) {
+    ExportState after(SegmentAdvance advance, long moreItems, long moreBytes) {
         List<String> moved = new ArrayList<>(positions);
-        moved.set(step.segment(), step.position());
+        moved.set(advance.segment(), advance.position());
         return new ExportState(
                 subject,
                 began,
                 bytes + moreBytes,
                 items + moreItems,
-                halfUnits + step.halfUnits(),
+                halfUnits + advance.halfUnits(),
                 moved);
     }
 

@@ -2,7 +2,7 @@ package dev.stator.tools.transfer;
 
 import dev.stator.interchange.csv.CsvColumns;
 import dev.stator.model.Item;
-import dev.stator.tools.transfer.ExportPlan.Form;
+import dev.stator.tools.transfer.ExportPlan.OutputFormat;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,18 +52,18 @@ final class ExportTarget implements AutoCloseable {
                         plan.table(),
                         table.arn(),
                         table.id(),
-                        plan.form().name(),
+                        plan.format().name(),
                         plan.consistent() ? "consistent" : "eventual");
         state = ExportState.first(subject, plan.source().connections());
         spool =
-                plan.form() == Form.JSONL && plan.output() == null
+                plan.format() == OutputFormat.JSONL && plan.output() == null
                         ? null
                         : new ExportSpool(spoolPath(plan));
     }
 
     private static Path spoolPath(ExportPlan plan) throws IOException {
         Path output = plan.output();
-        if (plan.form() == Form.SERVICE) {
+        if (plan.format() == OutputFormat.SERVICE) {
             // A table may be named by its ARN, which has a slash.
             String name = "stator-export-" + plan.table().replaceAll(".*/", "") + ".part";
             return output == null ? Path.of(name) : Files.createDirectories(output).resolve(name);
@@ -74,7 +74,7 @@ final class ExportTarget implements AutoCloseable {
         if (Files.isDirectory(output)) {
             throw new IOException(output + " is a folder: name a file, or give --format service");
         }
-        return Path.of(output + (plan.form() == Form.JSONL ? ".part" : ".items.part"));
+        return Path.of(output + (plan.format() == OutputFormat.JSONL ? ".part" : ".items.part"));
     }
 
     /**
@@ -86,19 +86,19 @@ final class ExportTarget implements AutoCloseable {
             isWorthKeeping = isResumable();
             state = spool.begin(state, plan.restart(), notes);
             isWorthKeeping = state.bytes() > 0;
-            if (isTable() && state.bytes() > 0) {
-                ExportFormats.see(spool.path(), columns);
+            if (isCsv() && state.bytes() > 0) {
+                ExportFormats.collectColumns(spool.path(), columns);
             }
         }
         return state;
     }
 
     private boolean isResumable() {
-        return plan.output() != null || plan.form() == Form.SERVICE;
+        return plan.output() != null || plan.format() == OutputFormat.SERVICE;
     }
 
-    private boolean isTable() {
-        return plan.form() == Form.CSV || plan.form() == Form.TSV;
+    private boolean isCsv() {
+        return plan.format() == OutputFormat.CSV || plan.format() == OutputFormat.TSV;
     }
 
     private boolean isOutputCompressed() {
@@ -106,22 +106,22 @@ final class ExportTarget implements AutoCloseable {
     }
 
     /** Writes a page. Returns the state after it. */
-    ExportState write(List<Item> items, ExportState.Step step)
-            throws IOException, TransferException {
-        if (isTable() && !items.stream().allMatch(columns::see)) {
+    ExportState write(List<Item> items, ExportState.SegmentAdvance advance)
+            throws IOException, ImportExportException {
+        if (isCsv() && !items.stream().allMatch(columns::add)) {
             abandon();
-            throw new TransferException(
+            throw new ImportExportException(
                     "more than "
                             + CsvColumns.COLUMNS_MAX
                             + " attributes have names of their own; JSON Lines hold them");
         }
-        byte[] lines = ExportFormats.lines(items, plan.form() == Form.SERVICE);
+        byte[] lines = ExportFormats.lines(items, plan.format() == OutputFormat.SERVICE);
         byte[] page =
-                plan.form() != Form.JSONL || isOutputCompressed()
+                plan.format() != OutputFormat.JSONL || isOutputCompressed()
                         ? ExportFormats.compressed(lines)
                         : lines;
         synchronized (this) {
-            ExportState after = state.after(step, items.size(), page.length);
+            ExportState after = state.after(advance, items.size(), page.length);
             if (spool == null) {
                 standardOutput.write(page);
             } else {
@@ -157,16 +157,16 @@ final class ExportTarget implements AutoCloseable {
 
     private String convert(Path pages) throws IOException {
         Path output = plan.output();
-        if (plan.form() == Form.SERVICE) {
+        if (plan.format() == OutputFormat.SERVICE) {
             return ExportFormats.writeFolder(
                             pages, output == null ? Path.of("") : output, table, state.began())
                     .toString();
         }
         if (output == null) {
-            writeTable(pages, standardOutput);
+            writeCsv(pages, standardOutput);
             return STANDARD_OUTPUT;
         }
-        if (plan.form() == Form.JSONL) {
+        if (plan.format() == OutputFormat.JSONL) {
             Files.move(pages, output, StandardCopyOption.REPLACE_EXISTING);
             return output.toString();
         }
@@ -174,7 +174,7 @@ final class ExportTarget implements AutoCloseable {
         try {
             try (OutputStream file = Files.newOutputStream(unfinished);
                     OutputStream out = isOutputCompressed() ? new GZIPOutputStream(file) : file) {
-                writeTable(pages, out);
+                writeCsv(pages, out);
             }
             Files.move(unfinished, output, StandardCopyOption.REPLACE_EXISTING);
         } finally {
@@ -183,9 +183,9 @@ final class ExportTarget implements AutoCloseable {
         return output.toString();
     }
 
-    private void writeTable(Path pages, OutputStream target) throws IOException {
+    private void writeCsv(Path pages, OutputStream target) throws IOException {
         OutputStream out = new BufferedOutputStream(target);
-        ExportFormats.writeTable(pages, columns, plan.form() == Form.CSV ? ',' : '\t', out);
+        ExportFormats.writeCsv(pages, columns, plan.format() == OutputFormat.CSV ? ',' : '\t', out);
         out.flush();
     }
 

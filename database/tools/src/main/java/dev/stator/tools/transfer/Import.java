@@ -1,16 +1,16 @@
 package dev.stator.tools.transfer;
 
-import dev.stator.interchange.Notes;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.RecordReader;
-import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.WarningSink;
 import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.files.ItemFile;
 import dev.stator.interchange.files.ItemFolder;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.tools.client.ClientLoop;
-import dev.stator.tools.transfer.Ledger.Totals;
+import dev.stator.tools.transfer.ImportTracker.Totals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 
 /** An import from the beginning, or from where one was interrupted, to the end. */
 public final class Import {
-    private static final int ROOM_BYTES_MAX = 32 << 20;
+    private static final int IN_FLIGHT_BYTES_MAX = 32 << 20;
     private static final long TICK_MILLIS = 200;
-    private static final long TICKS_PER_NOTE = 5;
+    private static final long TICKS_PER_CHECKPOINT = 5;
 
     private final ImportPlan plan;
-    private final TransferProgress progress;
+    private final ImportExportProgress progress;
     private volatile long bytesRead;
     private volatile long bytesReadBefore;
     private long ticks;
-    private boolean isNoted = true;
+    private boolean canCheckpoint = true;
 
-    public Import(ImportPlan plan, TransferProgress progress) {
+    public Import(ImportPlan plan, ImportExportProgress progress) {
         this.plan = plan;
         this.progress = progress;
     }
@@ -68,43 +68,44 @@ public final class Import {
     }
 
     /** Runs it. */
-    public Result run() throws IOException, InterruptedException, TransferException {
+    public Result run() throws IOException, InterruptedException, ImportExportException {
         Optional<DumpedTable> dumped =
                 plan.creates() ? Optional.of(DumpedTable.of(plan, progress)) : Optional.empty();
         List<Path> files = files();
-        ImportPlan.Course course = plan.course();
-        ImportState state = new ImportState(course.state(), files);
-        Totals before = course.restart() ? Totals.NONE : state.read().orElse(Totals.NONE);
+        ImportPlan.RunOptions runOptions = plan.runOptions();
+        ImportState state = new ImportState(runOptions.state(), files);
+        Totals before = runOptions.restart() ? Totals.NONE : state.read().orElse(Totals.NONE);
         if (before.records() > 0) {
             progress.note(
                     "continues after row %,d, where it was interrupted (%s; --restart starts over)"
-                            .formatted(before.records(), course.state()));
+                            .formatted(before.records(), runOptions.state()));
         }
         try (BadRowLog badRows =
                         new BadRowLog(
-                                course.badRows(),
+                                runOptions.badRows(),
                                 before.badRowsBytes(),
-                                plan.reading().encoding(),
+                                plan.readOptions().encoding(),
                                 files,
                                 progress::bad);
-                ClientLoop loop = new ClientLoop(plan.destination().authorities())) {
-            Ledger ledger = new Ledger(roomBytes(), badRows, before, progress::note);
+                ClientLoop loop = new ClientLoop(plan.destination().caBundle())) {
+            ImportTracker tracker =
+                    new ImportTracker(inFlightBytesMax(), badRows, before, progress::note);
             ImportPlan.Destination to = plan.destination();
-            Server server = new Server(loop, to.endpoint(), to.credentials());
+            ServerAccess server = new ServerAccess(loop, to.endpoint(), to.credentials());
             List<String> refused = List.of();
             if (dumped.isPresent()) {
-                refused = restore(dumped.get(), files, server, ledger, state);
+                refused = restore(dumped.get(), files, server, tracker, state);
             } else {
-                write(files, server, target(server), ledger, state);
+                write(files, server, target(server), tracker, state);
             }
-            Totals totals = ledger.totals();
-            if (!course.keepsState() && refused.isEmpty()) {
+            Totals totals = tracker.totals();
+            if (!runOptions.keepsState() && refused.isEmpty()) {
                 state.delete();
             }
             return new Result(
                     totals.records(),
                     totals.replaced(),
-                    ledger.knowsAllKeys(),
+                    tracker.knowsAllKeys(),
                     totals.deletes(),
                     totals.bad(),
                     totals.writeUnits(),
@@ -114,25 +115,29 @@ public final class Import {
 
     /** Creates, loads and completes a recovered table. Returns the settings that were refused. */
     private List<String> restore(
-            DumpedTable dumped, List<Path> files, Server server, Ledger ledger, ImportState state)
-            throws IOException, InterruptedException, TransferException {
+            DumpedTable dumped,
+            List<Path> files,
+            ServerAccess server,
+            ImportTracker tracker,
+            ImportState state)
+            throws IOException, InterruptedException, ImportExportException {
         String key = server.credentials().key().id();
         Optional<String> loaded =
-                plan.course().restart() ? Optional.empty() : state.lastStepOf(key);
-        try (PatientClient client = server.client()) {
+                plan.runOptions().restart() ? Optional.empty() : state.lastStepOf(key);
+        try (RetryingClient client = server.client()) {
             if (loaded.isPresent() && isStillThere(client)) {
                 dumped.policies().finish(loaded.get(), client);
                 return List.of();
             }
-            Target target = create(dumped, server, state);
-            state.forgetLastStep();
+            ImportTarget target = create(dumped, server, state);
+            state.deleteLastStep();
             String arn = target.table().arn();
             dumped.policies().reportLock(arn, client);
-            write(files, server, target, ledger, state);
-            state.write(ledger.totals());
+            write(files, server, target, tracker, state);
+            state.write(tracker.totals());
             List<String> refused = dumped.complete(client);
             if (refused.isEmpty() && dumped.policies().needsLock()) {
-                state.noteLastStep(key, arn);
+                state.saveLastStep(key, arn);
             }
             dumped.policies().open(arn, client);
             return refused;
@@ -141,35 +146,35 @@ public final class Import {
         }
     }
 
-    private boolean isStillThere(PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private boolean isStillThere(RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         try {
-            var _ = known(client);
+            var _ = describe(client);
             return true;
         } catch (RefusedException e) {
-            if (e.isOfResourcePolicy() || e.errorType().equals("ResourceNotFoundException")) {
-                return e.isOfResourcePolicy();
+            if (e.isPolicyDenial() || e.errorType().equals("ResourceNotFoundException")) {
+                return e.isPolicyDenial();
             }
             throw e;
         }
     }
 
-    private Notes notes() {
+    private WarningSink warnings() {
         return progress::note;
     }
 
-    private List<Path> files() throws IOException, TransferException {
+    private List<Path> files() throws IOException, ImportExportException {
         List<Path> files = new ArrayList<>();
         for (Path path : plan.files()) {
             files.addAll(
                     Files.isDirectory(path)
-                            ? ItemFolder.dataFiles(path, tableName(), notes())
+                            ? ItemFolder.dataFiles(path, tableName(), warnings())
                             : List.of(path));
         }
-        Path badRows = plan.course().badRows();
+        Path badRows = plan.runOptions().badRows();
         for (Path file : files) {
             if (badRows != null && Files.exists(badRows) && Files.isSameFile(badRows, file)) {
-                throw new TransferException(
+                throw new ImportExportException(
                         "--bad-rows would overwrite "
                                 + file
                                 + ", which is being imported; give another file");
@@ -184,24 +189,28 @@ public final class Import {
     }
 
     /** What is under way takes several times its size in the file. */
-    private static int roomBytes() {
-        return (int) Math.min(ROOM_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
+    private static int inFlightBytesMax() {
+        return (int) Math.min(IN_FLIGHT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
     }
 
     private void write(
-            List<Path> files, Server server, Target target, Ledger ledger, ImportState state)
-            throws IOException, InterruptedException, TransferException {
+            List<Path> files,
+            ServerAccess server,
+            ImportTarget target,
+            ImportTracker tracker,
+            ImportState state)
+            throws IOException, InterruptedException, ImportExportException {
         long totalBytes = 0;
         for (Path file : files) {
             totalBytes += Files.size(file);
         }
-        double whole = Math.max(1, totalBytes);
-        long skip = ledger.totals().records();
+        double inputBytes = Math.max(1, totalBytes);
+        long skip = tracker.totals().records();
         boolean isResumed = skip > 0;
         try (ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
-                ImportRun run = new ImportRun(target, server, plan, ledger)) {
+                ImportPipeline run = new ImportPipeline(target, server, plan, tracker)) {
             ticker.scheduleWithFixedDelay(
-                    () -> tick(whole, ledger, state),
+                    () -> tick(inputBytes, tracker, state),
                     TICK_MILLIS,
                     TICK_MILLIS,
                     TimeUnit.MILLISECONDS);
@@ -210,7 +219,7 @@ public final class Import {
                 for (Path file : files) {
                     try (RecordReader reader =
                             new ItemFile(file, options(target.table()))
-                                    .open(notes(), read -> bytesRead = read)) {
+                                    .open(warnings(), read -> bytesRead = read)) {
                         while (skip > 0 && reader.next() != null) {
                             skip--;
                         }
@@ -221,16 +230,16 @@ public final class Import {
                     bytesReadBefore = done;
                 }
                 run.finish();
-                if (!isResumed && ledger.totals().records() > ledger.totals().bad()) {
-                    run.askedTypes().report(progress::note);
+                if (!isResumed && tracker.totals().records() > tracker.totals().bad()) {
+                    run.requestedTypes().report(progress::note);
                 }
-                makeForNothing(target.toMake(), ledger.totals());
+                createIfNoBadRows(target.toCreate(), tracker.totals());
             } catch (UnreadableFileException e) {
                 run.finish();
-                if (ledger.totals().records() > 0) {
+                if (tracker.totals().records() > 0) {
                     progress.note(
                             "imported or reported before the following error: "
-                                    + Shown.counted(ledger.totals().records(), "row"));
+                                    + DisplayText.counted(tracker.totals().records(), "row"));
                 }
                 throw e;
             } finally {
@@ -239,71 +248,71 @@ public final class Import {
         }
     }
 
-    private void tick(double wholeBytes, Ledger ledger, ImportState state) {
+    private void tick(double inputBytes, ImportTracker tracker, ImportState state) {
         ticks++;
-        Totals totals = ledger.totals();
-        double read = (bytesReadBefore + bytesRead) / wholeBytes;
-        progress.now(read * ledger.share(), totals.records());
-        if (isNoted && ticks % TICKS_PER_NOTE == 0) {
+        Totals totals = tracker.totals();
+        double read = (bytesReadBefore + bytesRead) / inputBytes;
+        progress.update(read * tracker.finishedShare(), totals.records());
+        if (canCheckpoint && ticks % TICKS_PER_CHECKPOINT == 0) {
             try {
                 state.write(totals);
             } catch (IOException e) {
-                isNoted = false;
+                canCheckpoint = false;
                 progress.note("cannot be resumed, since " + e + "; see --state");
             }
         }
     }
 
     private ItemFile.Options options(TableKeys table) {
-        ImportPlan.Reading reading = plan.reading();
-        Map<String, CellType> types = new HashMap<>(reading.types());
+        ImportPlan.ReadOptions readOptions = plan.readOptions();
+        Map<String, CellType> types = new HashMap<>(readOptions.types());
         table.types()
                 .forEach((name, type) -> types.put(name, CellType.of(type.name()).orElseThrow()));
         return new ItemFile.Options(
-                reading.format(),
-                reading.encoding(),
+                readOptions.format(),
+                readOptions.encoding(),
                 new CsvOptions(
-                        reading.separator(),
-                        reading.columns(),
+                        readOptions.separator(),
+                        readOptions.columns(),
                         types,
                         table.schema().names(),
-                        reading.decimalComma(),
-                        reading.rules()),
-                new PlainTypes(named(CellType.S), named(CellType.N)),
+                        readOptions.decimalComma(),
+                        readOptions.rules()),
+                new TypeOverrides(named(CellType.S), named(CellType.N)),
                 tableName());
     }
 
     /** The attributes for which a type was asked. */
     private Set<String> named(CellType type) {
-        return plan.reading().types().entrySet().stream()
+        return plan.readOptions().types().entrySet().stream()
                 .filter(each -> each.getValue() == type)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
     /** A file without rows makes an empty table; one of bad rows only may have another key. */
-    private void makeForNothing(@Nullable NewTable toMake, Totals totals)
-            throws TransferException, InterruptedException {
-        if (toMake != null && totals.bad() == 0) {
-            toMake.make();
-        } else if (toMake != null && totals.bad() == totals.records()) {
+    private void createIfNoBadRows(@Nullable NewTable toCreate, Totals totals)
+            throws ImportExportException, InterruptedException {
+        if (toCreate != null && totals.bad() == 0) {
+            toCreate.create();
+        } else if (toCreate != null && totals.bad() == totals.records()) {
             progress.note("created no table " + plan.table() + ", as no row fits it");
         }
     }
 
     /** The state is noted before the table is created. It shows later runs that it is theirs. */
-    private Target create(DumpedTable dumped, Server server, ImportState state)
-            throws IOException, InterruptedException, TransferException {
+    private ImportTarget create(DumpedTable dumped, ServerAccess server, ImportState state)
+            throws IOException, InterruptedException, ImportExportException {
         Optional<Totals> before = state.read();
         boolean exists = exists(server);
         if (exists && before.isEmpty()) {
-            throw new TransferException(
+            throw new ImportExportException(
                     "the table %s exists, and stays as it is; --create needs a new one"
                             .formatted(plan.table()));
         }
-        if (!exists && !plan.course().restart() && before.orElse(Totals.NONE).records() > 0) {
+        if (!exists && !plan.runOptions().restart() && before.orElse(Totals.NONE).records() > 0) {
             state.delete();
-            throw new TransferException(
+            throw new ImportExportException(
                     "the table %s, which an earlier run has loaded, is gone; the next run starts over"
                             .formatted(plan.table()));
         }
@@ -311,9 +320,9 @@ public final class Import {
             state.write(Totals.NONE);
         }
         try {
-            return new Target(
-                    NewTable.make(plan.table(), dumped.createRequest(), server, progress), null);
-        } catch (TransferException e) {
+            return new ImportTarget(
+                    NewTable.create(plan.table(), dumped.createRequest(), server, progress), null);
+        } catch (ImportExportException e) {
             if (!exists && !exists(server)) {
                 state.delete();
             }
@@ -321,9 +330,9 @@ public final class Import {
         }
     }
 
-    private boolean exists(Server server) throws InterruptedException, TransferException {
-        try (PatientClient client = server.client()) {
-            var _ = known(client);
+    private boolean exists(ServerAccess server) throws InterruptedException, ImportExportException {
+        try (RetryingClient client = server.client()) {
+            var _ = describe(client);
             return true;
         } catch (RefusedException e) {
             if (!e.errorType().equals("ResourceNotFoundException")) {
@@ -333,26 +342,27 @@ public final class Import {
         }
     }
 
-    private Target target(Server server) throws InterruptedException, TransferException {
-        try (PatientClient client = server.client()) {
-            return new Target(known(client), null);
+    private ImportTarget target(ServerAccess server)
+            throws InterruptedException, ImportExportException {
+        try (RetryingClient client = server.client()) {
+            return new ImportTarget(describe(client), null);
         } catch (RefusedException e) {
             if (!e.errorType().equals("ResourceNotFoundException")) {
                 throw e.asFailure("table " + plan.table());
             }
             if (plan.key() == null) {
-                throw new TransferException(
+                throw new ImportExportException(
                         e.asFailure("table " + plan.table()).getMessage()
                                 + "; --key NAME creates it",
                         e);
             }
             NewTable table = new NewTable(plan.table(), plan.key(), server, progress);
-            return new Target(table.keys(), table);
+            return new ImportTarget(table.keys(), table);
         }
     }
 
-    private TableKeys known(PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private TableKeys describe(RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         TableKeys table = TableKeys.of(plan.table(), client);
         if (plan.key() != null) {
             table.checkKey(plan.key());

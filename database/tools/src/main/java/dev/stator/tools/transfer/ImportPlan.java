@@ -24,11 +24,11 @@ public record ImportPlan(
         String table,
         @Nullable KeySchema key,
         boolean creates,
-        Reading reading,
+        ReadOptions readOptions,
         Destination destination,
-        Course course) {
+        RunOptions runOptions) {
     /** How files are to be taken; whatever is null or empty is recognised. */
-    public record Reading(
+    public record ReadOptions(
             @Nullable Format format,
             @Nullable Charset encoding,
             @Nullable Character separator,
@@ -40,13 +40,10 @@ public record ImportPlan(
     /**
      * Where requests go.
      *
-     * @param authorities see {@link dev.stator.tools.client.ClientLoop}
+     * @param caBundle see {@link dev.stator.tools.client.ClientLoop}
      */
     public record Destination(
-            Endpoint endpoint,
-            Credentials credentials,
-            @Nullable Path authorities,
-            int connections) {}
+            Endpoint endpoint, Credentials credentials, @Nullable Path caBundle, int connections) {}
 
     /**
      * How it goes on its way.
@@ -57,7 +54,7 @@ public record ImportPlan(
      * @param restart begins anew, whatever is noted
      * @param badRows takes the records that are refused, as they are; null to only tell of them
      */
-    public record Course(
+    public record RunOptions(
             double unitsPerSecond,
             Path state,
             boolean keepsState,

@@ -2,7 +2,7 @@ package dev.stator.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.stator.tools.transfer.Ledger.Totals;
+import dev.stator.tools.transfer.ImportTracker.Totals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -94,7 +94,7 @@ final class ImportState {
         Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    void noteLastStep(String accessKeyId, String tableArn) throws IOException {
+    void saveLastStep(String accessKeyId, String tableArn) throws IOException {
         Path next = Path.of(path + ".new");
         Files.writeString(next, accessKeyId + "\n" + tableArn);
         Files.move(next, lastStep(), StandardCopyOption.ATOMIC_MOVE);
@@ -111,7 +111,7 @@ final class ImportState {
                 : Optional.empty();
     }
 
-    void forgetLastStep() throws IOException {
+    void deleteLastStep() throws IOException {
         Files.deleteIfExists(lastStep());
     }
 
@@ -121,6 +121,6 @@ final class ImportState {
 
     void delete() throws IOException {
         Files.deleteIfExists(path);
-        forgetLastStep();
+        deleteLastStep();
     }
 }

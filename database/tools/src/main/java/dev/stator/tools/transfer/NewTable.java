@@ -18,11 +18,11 @@ final class NewTable {
 
     private final String name;
     private final KeySchema key;
-    private final Server server;
-    private final TransferProgress progress;
-    private boolean isMade;
+    private final ServerAccess server;
+    private final ImportExportProgress progress;
+    private boolean isCreated;
 
-    NewTable(String name, KeySchema key, Server server, TransferProgress progress) {
+    NewTable(String name, KeySchema key, ServerAccess server, ImportExportProgress progress) {
         this.name = name;
         this.key = key;
         this.server = server;
@@ -35,33 +35,34 @@ final class NewTable {
     }
 
     /** Makes an on-demand table, and waits until it can be used; does nothing the second time. */
-    synchronized void make() throws TransferException, InterruptedException {
-        if (isMade) {
+    synchronized void create() throws ImportExportException, InterruptedException {
+        if (isCreated) {
             return;
         }
-        make(name, request(name, key), server, progress).checkKey(key);
-        isMade = true;
+        create(name, request(name, key), server, progress).checkKey(key);
+        isCreated = true;
     }
 
     /** Sends a CreateTable request, and waits until the table can be used. */
-    static TableKeys make(String name, byte[] request, Server server, TransferProgress progress)
-            throws TransferException, InterruptedException {
-        try (PatientClient client = server.client()) {
-            create(name, request, client, progress);
-            TableKeys made = describe(name, client);
-            while (!made.isActive()) {
+    static TableKeys create(
+            String name, byte[] request, ServerAccess server, ImportExportProgress progress)
+            throws ImportExportException, InterruptedException {
+        try (RetryingClient client = server.client()) {
+            sendCreate(name, request, client, progress);
+            TableKeys created = describe(name, client);
+            while (!created.isActive()) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                made = describe(name, client);
+                created = describe(name, client);
             }
-            return made;
+            return created;
         } catch (RefusedException e) {
             throw e.asFailure("table " + name);
         }
     }
 
     /** DescribeTable is eventually consistent: it may not find a table that was just created. */
-    private static TableKeys describe(String name, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    private static TableKeys describe(String name, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(MISSING_SECONDS_MAX);
         while (true) {
             try {
@@ -76,9 +77,9 @@ final class NewTable {
         }
     }
 
-    private static void create(
-            String name, byte[] request, PatientClient client, TransferProgress progress)
-            throws RefusedException, TransferException, InterruptedException {
+    private static void sendCreate(
+            String name, byte[] request, RetryingClient client, ImportExportProgress progress)
+            throws RefusedException, ImportExportException, InterruptedException {
         try {
             client.send("CreateTable", request);
             progress.note("created the table " + name);

@@ -12,12 +12,12 @@ final class Pacer {
     }
 
     /** A request with more than this would be a burst. */
-    long unitsAtOnce() {
+    long burstUnits() {
         return (long) Math.max(1, Math.min(Integer.MAX_VALUE, unitsPerSecond / 4));
     }
 
     /** Waits for its turn. */
-    void take(long units) throws InterruptedException {
+    void acquire(long units) throws InterruptedException {
         if (Double.isInfinite(unitsPerSecond)) {
             return;
         }

@@ -2,8 +2,8 @@ package dev.stator.tools.transfer;
 
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.FilePosition;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Place;
 import dev.stator.interchange.json.JsonWriter;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
@@ -23,22 +23,22 @@ import tools.jackson.core.JsonGenerator;
 final class RecordChunk {
     private final List<ItemRecord> records;
     private final int sizeBytes;
-    private final byte[] heading;
+    private final byte[] header;
     private final List<BadRow> bad = new ArrayList<>();
-    private final List<Row> replacing = new ArrayList<>();
-    private int open;
+    private final List<ImportRow> replacing = new ArrayList<>();
+    private int pending;
     private int deletes;
     private boolean hasUnknownKeys;
     private long writeUnits;
 
     /**
-     * @param heading see {@link dev.stator.interchange.RecordReader#heading}
+     * @param header see {@link dev.stator.interchange.RecordReader#header}
      */
-    RecordChunk(List<ItemRecord> records, int sizeBytes, byte[] heading) {
-        this.heading = heading;
+    RecordChunk(List<ItemRecord> records, int sizeBytes, byte[] header) {
+        this.header = header;
         this.records = records;
         this.sizeBytes = sizeBytes;
-        open = records.size();
+        pending = records.size();
     }
 
     int sizeBytes() {
@@ -50,26 +50,26 @@ final class RecordChunk {
     }
 
     /** The rows to write; what is wrong with the other records is noted. */
-    List<Row> rows(Target target, AskedTypes asked) {
-        List<Row> rows = new ArrayList<>(records.size());
+    List<ImportRow> rows(ImportTarget target, RequestedTypes requestedTypes) {
+        List<ImportRow> rows = new ArrayList<>(records.size());
         for (ItemRecord record : records) {
             try {
                 Change change = record.change();
-                asked.see(change.attributes());
+                requestedTypes.observe(change.attributes());
                 try {
                     rows.add(row(record, change, target.table().schema()));
                 } catch (ApiException e) {
                     String advice = target.advice(change.attributes());
-                    refuse(record.place(), e.error().message() + advice, record);
+                    refuse(record.position(), e.error().message() + advice, record);
                 }
             } catch (BadRecordException e) {
-                refuse(e.place(), String.valueOf(e.getMessage()), record);
+                refuse(e.position(), String.valueOf(e.getMessage()), record);
             }
         }
         return rows;
     }
 
-    private Row row(ItemRecord record, Change change, KeySchema keys) {
+    private ImportRow row(ItemRecord record, Change change, KeySchema keys) {
         change.check(keys);
         Item item = change.attributes();
         ByteArrayOutputStream request = new ByteArrayOutputStream(2 * record.sizeBytes() + 64);
@@ -84,43 +84,44 @@ final class RecordChunk {
             json.writeEndObject();
         }
         long units = Math.max(1, Math.ceilDiv(ItemSize.of(item), CapacityUnits.WRITE_UNIT_BYTES));
-        return new Row(keys.placementKey(item), !put, request.toByteArray(), units, record, this);
+        return new ImportRow(
+                keys.placementKey(item), !put, request.toByteArray(), units, record, this);
     }
 
     /** A record is in the table, or a later one in its place; true for the last of the chunk. */
-    synchronized boolean done(Row row, long units, SeenKeys.Earlier earlier) {
+    synchronized boolean done(ImportRow row, long units, SeenKeys.Earlier earlier) {
         if (earlier == SeenKeys.Earlier.PUT || earlier == SeenKeys.Earlier.DELETE) {
             replacing.add(row);
         }
         deletes += (row.isDelete() ? 1 : 0) - (earlier == SeenKeys.Earlier.DELETE ? 1 : 0);
         hasUnknownKeys |= earlier == SeenKeys.Earlier.UNKNOWN;
         writeUnits += units;
-        open--;
-        return open == 0;
+        pending--;
+        return pending == 0;
     }
 
     /** A record will not be in the table; true for the last of the chunk. */
-    synchronized boolean refuse(Place place, String reason, ItemRecord record) {
-        bad.add(new BadRow(place, reason, record.text(), heading));
-        open--;
-        return open == 0;
+    synchronized boolean refuse(FilePosition position, String reason, ItemRecord record) {
+        bad.add(new BadRow(position, reason, record.text(), header));
+        pending--;
+        return pending == 0;
     }
 
     synchronized boolean isDone() {
-        return open == 0;
+        return pending == 0;
     }
 
     /** In the order of the file. */
     synchronized List<BadRow> bad() {
-        bad.sort(Comparator.comparingLong(row -> row.place().line()));
+        bad.sort(Comparator.comparingLong(row -> row.position().line()));
         return bad;
     }
 
     /** The rows that have the key of an earlier one, in the order of the file. */
-    synchronized List<Row> replacing() {
+    synchronized List<ImportRow> replacing() {
         replacing.sort(
-                Comparator.<Row>comparingLong(row -> row.source().place().line())
-                        .thenComparingLong(row -> row.source().place().column()));
+                Comparator.<ImportRow>comparingLong(row -> row.source().position().line())
+                        .thenComparingLong(row -> row.source().position().column()));
         return replacing;
     }
 
@@ -130,8 +131,8 @@ final class RecordChunk {
     }
 
     /** Adds what became of its records to what became of those before. */
-    synchronized Ledger.Totals after(Ledger.Totals before, long badRowsBytes) {
-        return new Ledger.Totals(
+    synchronized ImportTracker.Totals after(ImportTracker.Totals before, long badRowsBytes) {
+        return new ImportTracker.Totals(
                 before.records() + count(),
                 before.bad() + bad.size(),
                 before.writeUnits() + writeUnits,

@@ -19,20 +19,20 @@ final class RefusedException extends Exception {
     /**
      * Whether the fault is in what the request holds, and not in who sends it or to which table.
      */
-    boolean isOfContent() {
+    boolean isContentError() {
         return errorType.equals("ValidationException")
                 || errorType.equals("SerializationException")
                 || errorType.equals("ItemCollectionSizeLimitExceededException");
     }
 
     /** Whether the policy of the table or the stream has denied the request. */
-    boolean isOfResourcePolicy() {
+    boolean isPolicyDenial() {
         return errorType.equals("AccessDeniedException")
                 && String.valueOf(getMessage())
                         .contains("explicit deny in a resource-based policy");
     }
 
-    TransferException asFailure(String operation) {
-        return new TransferException(operation + ": " + errorType + ": " + getMessage(), this);
+    ImportExportException asFailure(String operation) {
+        return new ImportExportException(operation + ": " + errorType + ": " + getMessage(), this);
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * output, pauses for long; the reader then finds its position again.
  */
 final class StreamShardReader {
-    private final StreamCalls<RefusedException, TransferException> stream;
+    private final StreamCalls<RefusedException, ImportExportException> stream;
     private final String shardId;
     private final Consumer<String> notes;
 
@@ -31,15 +31,15 @@ final class StreamShardReader {
     /** Whether the reader may still get records that are older than the wanted ones. */
     private boolean isCatchingUp;
 
-    private boolean isPassingOver;
+    private boolean isSkipping;
 
     StreamShardReader(
-            StreamCalls<RefusedException, TransferException> stream,
+            StreamCalls<RefusedException, ImportExportException> stream,
             String shardId,
             Optional<Instant> since,
             boolean isSuccessor,
             Consumer<String> notes)
-            throws InterruptedException, TransferException, RefusedException {
+            throws InterruptedException, ImportExportException, RefusedException {
         this.stream = stream;
         this.shardId = shardId;
         this.since = since;
@@ -53,17 +53,17 @@ final class StreamShardReader {
     }
 
     /** Returns whether the last page had records, all of which were too old. */
-    boolean isPassingOver() {
-        return isPassingOver;
+    boolean isSkipping() {
+        return isSkipping;
     }
 
     /**
      * Returns the next records, which may be none.
      *
-     * @throws TransferException also if records were trimmed before they were read
+     * @throws ImportExportException also if records were trimmed before they were read
      */
-    List<Json> next() throws InterruptedException, TransferException, RefusedException {
-        isPassingOver = false;
+    List<Json> next() throws InterruptedException, ImportExportException, RefusedException {
+        isSkipping = false;
         try {
             return hasEnded() ? List.of() : read();
         } catch (RefusedException e) {
@@ -74,10 +74,10 @@ final class StreamShardReader {
                 // The oldest records were trimmed after the iterator was made, and none of them was
                 // asked for.
                 lastNumber = "";
-                findPlace();
+                renewIterator();
                 return List.of();
             }
-            throw new TransferException(
+            throw new ImportExportException(
                     "records of "
                             + shardId
                             + " were trimmed before they were read ("
@@ -87,15 +87,15 @@ final class StreamShardReader {
         }
     }
 
-    private List<Json> read() throws InterruptedException, TransferException, RefusedException {
-        StreamCalls.Page page;
+    private List<Json> read() throws InterruptedException, ImportExportException, RefusedException {
+        StreamCalls.RecordPage page;
         try {
             page = stream.records(iterator);
         } catch (RefusedException e) {
             if (!e.errorType().equals("ExpiredIteratorException")) {
                 throw e;
             }
-            findPlace();
+            renewIterator();
             return List.of();
         }
         iterator = page.nextIterator();
@@ -108,7 +108,7 @@ final class StreamShardReader {
             long seconds = since.orElseThrow().getEpochSecond();
             records = records.stream().dropWhile(record -> isBefore(record, seconds)).toList();
             isCatchingUp = records.isEmpty();
-            isPassingOver = records.isEmpty();
+            isSkipping = records.isEmpty();
         }
         return records;
     }
@@ -125,7 +125,8 @@ final class StreamShardReader {
      * LATEST would skip what was written during the pause, so a shard without a record is read from
      * its start.
      */
-    private void findPlace() throws InterruptedException, TransferException, RefusedException {
+    private void renewIterator()
+            throws InterruptedException, ImportExportException, RefusedException {
         if (lastNumber.isEmpty() && since.isPresent() && !isCatchingUp) {
             isCatchingUp = true;
             notes.accept(

@@ -26,15 +26,15 @@ record TableKeys(
         String id) {
 
     /** Asks the server. */
-    static TableKeys of(String table, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    static TableKeys of(String table, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         return read(table, describe(table, client));
     }
 
-    static Json describe(String table, PatientClient client)
-            throws RefusedException, TransferException, InterruptedException {
+    static Json describe(String table, RetryingClient client)
+            throws RefusedException, ImportExportException, InterruptedException {
         Json request = new Json.Obj(List.of(new Json.Member("TableName", new Json.Text(table))));
-        return client.call("DescribeTable", request.written().getBytes(UTF_8)).member("Table");
+        return client.call("DescribeTable", request.serialize().getBytes(UTF_8)).member("Table");
     }
 
     /** The types of the attributes of a key, in its order. */
@@ -48,13 +48,13 @@ record TableKeys(
     }
 
     /** Refuses a table whose key is not the one that was asked for. */
-    void checkKey(KeySchema wanted) throws TransferException {
+    void checkKey(KeySchema wanted) throws ImportExportException {
         if (!wanted.equals(schema)) {
             String key =
                     typesOf(schema).entrySet().stream()
                             .map(each -> each.getKey() + ":" + each.getValue())
                             .collect(Collectors.joining(", "));
-            throw new TransferException(
+            throw new ImportExportException(
                     "the table %s is there, with another key: %s; without --key rows go into it"
                             .formatted(table, key));
         }
@@ -79,7 +79,7 @@ record TableKeys(
             }
         }
         if (partitionKey == null) {
-            throw new IllegalStateException("a table without a key: " + description.written());
+            throw new IllegalStateException("a table without a key: " + description.serialize());
         }
         boolean isActive = description.member("TableStatus").text().equals("ACTIVE");
         return new TableKeys(

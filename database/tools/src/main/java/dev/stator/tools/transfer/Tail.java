@@ -60,14 +60,14 @@ public final class Tail {
      * Runs until the stream ends, as it does when it is disabled or the table deleted, or until
      * nobody takes the output any more.
      *
-     * @throws TransferException if there is no stream, records are lost, or the server is away for
-     *     long
+     * @throws ImportExportException if there is no stream, records are lost, or the server is away
+     *     for long
      */
-    public void run() throws InterruptedException, TransferException {
-        try (ClientLoop loop = new ClientLoop(plan.authorities());
-                PatientClient streams =
-                        new Server(loop, plan.streams(), plan.credentials()).client()) {
-            StreamCalls.Caller<RefusedException, TransferException> caller =
+    public void run() throws InterruptedException, ImportExportException {
+        try (ClientLoop loop = new ClientLoop(plan.caBundle());
+                RetryingClient streams =
+                        new ServerAccess(loop, plan.streams(), plan.credentials()).client()) {
+            StreamCalls.Caller<RefusedException, ImportExportException> caller =
                     (operation, body) -> {
                         Json answer = streams.call(operation, body.getBytes(UTF_8));
                         streams.succeeded();
@@ -82,12 +82,12 @@ public final class Tail {
     }
 
     private String streamArn(ClientLoop loop)
-            throws InterruptedException, TransferException, RefusedException {
-        try (PatientClient client =
-                new Server(loop, plan.endpoint(), plan.credentials()).client()) {
+            throws InterruptedException, ImportExportException, RefusedException {
+        try (RetryingClient client =
+                new ServerAccess(loop, plan.endpoint(), plan.credentials()).client()) {
             Json table = TableKeys.describe(plan.table(), client);
             if (!table.member("StreamSpecification").isPresent()) {
-                throw new TransferException(
+                throw new ImportExportException(
                         "table "
                                 + plan.table()
                                 + " has no stream; enable one: aws dynamodb update-table --table-name "
@@ -104,8 +104,8 @@ public final class Tail {
      * Begins with the first shards. There are none before the stream is enabled, which is waited
      * for.
      */
-    private void begin(StreamCalls<RefusedException, TransferException> stream)
-            throws InterruptedException, TransferException, RefusedException {
+    private void begin(StreamCalls<RefusedException, ImportExportException> stream)
+            throws InterruptedException, ImportExportException, RefusedException {
         Description description = stream.describe();
         while (description.status().equals("ENABLING")) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -124,10 +124,10 @@ public final class Tail {
 
     /** Begins with the shards whose parents are finished, or so old that they are not listed. */
     private void open(
-            StreamCalls<RefusedException, TransferException> stream,
+            StreamCalls<RefusedException, ImportExportException> stream,
             List<Shard> shards,
             Optional<Instant> since)
-            throws InterruptedException, TransferException, RefusedException {
+            throws InterruptedException, ImportExportException, RefusedException {
         Set<String> unfinished = new HashSet<>(readers.keySet());
         shards.stream()
                 .map(Shard::id)
@@ -145,8 +145,8 @@ public final class Tail {
         }
     }
 
-    private void follow(StreamCalls<RefusedException, TransferException> stream)
-            throws InterruptedException, TransferException, RefusedException {
+    private void follow(StreamCalls<RefusedException, ImportExportException> stream)
+            throws InterruptedException, ImportExportException, RefusedException {
         long pauseMillis = PAUSE_MILLIS;
         long listedAtNanos = System.nanoTime();
         long endedAtNanos = listedAtNanos;
@@ -179,13 +179,14 @@ public final class Tail {
     }
 
     /** Reads a page of each shard; returns whether any had records. */
-    private boolean readPages() throws InterruptedException, TransferException, RefusedException {
+    private boolean readPages()
+            throws InterruptedException, ImportExportException, RefusedException {
         boolean found = false;
         for (Map.Entry<String, StreamShardReader> shard : List.copyOf(readers.entrySet())) {
             StreamShardReader reader = shard.getValue();
             List<Json> records = reader.next();
             print(records);
-            found |= !records.isEmpty() || reader.isPassingOver();
+            found |= !records.isEmpty() || reader.isSkipping();
             if (reader.hasEnded()) {
                 finished.add(shard.getKey());
                 readers.remove(shard.getKey());

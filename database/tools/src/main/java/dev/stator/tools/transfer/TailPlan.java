@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fromStart whether changes of the past are wanted too, as far as the stream has them
  * @param streams where the streams of the endpoint's tables are read
- * @param authorities whose certificates are trusted; null for those that Java trusts
+ * @param caBundle whose certificates are trusted; null for those that Java trusts
  */
 public record TailPlan(
         String table,
@@ -18,4 +18,4 @@ public record TailPlan(
         Endpoint endpoint,
         Endpoint streams,
         Credentials credentials,
-        @Nullable Path authorities) {}
+        @Nullable Path caBundle) {}

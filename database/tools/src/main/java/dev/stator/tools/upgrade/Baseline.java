@@ -1,7 +1,7 @@
 package dev.stator.tools.upgrade;
 
 import dev.stator.interchange.json.Json;
-import dev.stator.tools.canary.Figures;
+import dev.stator.tools.canary.CallStats;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ import tools.jackson.core.ObjectWriteContext;
  *
  * @param at when the last check ended
  */
-public record Baseline(Instant at, Reading first, Reading last) {
+public record Baseline(Instant at, StatsSample first, StatsSample last) {
     /** Older figures are taken for those of an earlier upgrade. */
     static final Duration AGE_MAX = Duration.ofDays(1);
 
@@ -41,11 +41,11 @@ public record Baseline(Instant at, Reading first, Reading last) {
     private static final double P50_SLACK_MILLIS = 5;
     private static final double P99_SLACK_MILLIS = 100;
     private static final int FILE_BYTES_MAX = 1 << 20;
-    private static final Figures NONE = new Figures(0, 0, 0, 0);
+    private static final CallStats NONE = new CallStats(0, 0, 0, 0);
 
     /** Returns the baseline before any check. */
     public static Baseline none() {
-        return new Baseline(Instant.EPOCH, new Reading(), new Reading());
+        return new Baseline(Instant.EPOCH, new StatsSample(), new StatsSample());
     }
 
     public boolean exists() {
@@ -57,23 +57,24 @@ public record Baseline(Instant at, Reading first, Reading last) {
      *
      * @param factor by which a median may grow; the 99th percentile may grow twice as much
      */
-    public List<String> rises(Reading now, double factor) {
-        List<String> rises = new ArrayList<>();
-        now.figures()
-                .forEach((subject, figures) -> {
-                    Figures lately = last.comparable(subject).orElse(NONE);
-                    Figures atFirst = first.comparable(subject).orElse(NONE);
-                    rise(figures, lately, factor, "the last check")
+    public List<String> regressions(StatsSample now, double factor) {
+        List<String> regressions = new ArrayList<>();
+        now.stats()
+                .forEach((subject, stats) -> {
+                    CallStats atLast = last.comparable(subject).orElse(NONE);
+                    CallStats atFirst = first.comparable(subject).orElse(NONE);
+                    regression(stats, atLast, factor, "the last check")
                             .or(() ->
                                     atFirst.equals(NONE)
                                             ? Optional.empty()
-                                            : rise(figures, atFirst, factor, "the first check"))
-                            .ifPresent(rise -> rises.add(subject + ": " + rise));
+                                            : regression(stats, atFirst, factor, "the first check"))
+                            .ifPresent(regression -> regressions.add(subject + ": " + regression));
                 });
-        return rises;
+        return regressions;
     }
 
-    private static Optional<String> rise(Figures now, Figures before, double factor, String when) {
+    private static Optional<String> regression(
+            CallStats now, CallStats before, double factor, String when) {
         if (now.failed() >= FAILURES_MIN
                 && now.failedShare() > 2 * before.failedShare() + FAILED_SHARE_SLACK) {
             String earlier =
@@ -102,15 +103,15 @@ public record Baseline(Instant at, Reading first, Reading last) {
     }
 
     /** Adds a check that has passed. Figures of too few calls replace no earlier ones. */
-    public Baseline with(Reading passed, Instant now) {
-        Baseline next = new Baseline(now, new Reading(), new Reading());
-        next.first.figures().putAll(first.figures());
-        next.last.figures().putAll(last.figures());
-        passed.figures()
-                .forEach((subject, figures) -> {
-                    if (figures.calls() >= CALLS_MIN) {
-                        next.first.figures().putIfAbsent(subject, figures);
-                        next.last.figures().put(subject, figures);
+    public Baseline with(StatsSample passed, Instant now) {
+        Baseline next = new Baseline(now, new StatsSample(), new StatsSample());
+        next.first.stats().putAll(first.stats());
+        next.last.stats().putAll(last.stats());
+        passed.stats()
+                .forEach((subject, stats) -> {
+                    if (stats.calls() >= CALLS_MIN) {
+                        next.first.stats().putIfAbsent(subject, stats);
+                        next.last.stats().put(subject, stats);
                     }
                 });
         return next;
@@ -130,8 +131,8 @@ public record Baseline(Instant at, Reading first, Reading last) {
             Baseline read =
                     new Baseline(
                             Instant.parse(json.member("At").text()),
-                            Reading.of(json.member("First")),
-                            Reading.of(json.member("Last")));
+                            StatsSample.of(json.member("First")),
+                            StatsSample.of(json.member("Last")));
             return read.at.plus(AGE_MAX).isBefore(now) ? none() : read;
         } catch (NoSuchFileException missing) {
             return none();

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.tools.admin.FailedCallException.NoQuorumException;
 import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
-import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.client.BlockingClient;
 import org.junit.jupiter.api.Test;
 
 class FailedCallExceptionTest {
     private static FailedCallException of(int status, String type, String body) {
         return FailedCallException.of(
-                new WaitingClient.Response(status, type, body.replace('\'', '"').getBytes(UTF_8)));
+                new BlockingClient.Response(status, type, body.replace('\'', '"').getBytes(UTF_8)));
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.plot.Plot;
 import dev.stator.model.plot.Plot.Pen;
-import dev.stator.tools.gameday.Entry.Source;
-import dev.stator.tools.gameday.ScenarioResult.Further;
-import dev.stator.tools.gameday.ScenarioResult.Writes;
+import dev.stator.tools.gameday.ScenarioResult.FaultResults;
+import dev.stator.tools.gameday.ScenarioResult.WriteCounts;
+import dev.stator.tools.gameday.TimelineEntry.Source;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,31 +26,31 @@ class VerdictTest {
     private static final long REPAIR_MILLIS = 20_000;
 
     // A lost zone that meets each objective exactly.
-    private List<Call> calls = new ArrayList<>(quickCalls(999));
-    private Optional<Entry> detection = Optional.of(entry(FAULT_MILLIS + 10_000, "away"));
+    private List<ClientCall> calls = new ArrayList<>(quickCalls(999));
+    private Optional<TimelineEntry> detection = Optional.of(entry(FAULT_MILLIS + 10_000, "away"));
     private Optional<String> evidence = Optional.of("gone");
     private OptionalLong wholeMillis = OptionalLong.of(REPAIR_MILLIS + 60_000);
-    private Optional<Writes> writes = Optional.of(new Writes(500, 0));
+    private Optional<WriteCounts> writes = Optional.of(new WriteCounts(500, 0));
     private Optional<String> finding = Optional.empty();
-    private Further further = Further.NONE;
+    private FaultResults further = FaultResults.NONE;
 
     VerdictTest() {
-        calls.add(new Call(3_000, 8_000, false, 3));
+        calls.add(new ClientCall(3_000, 8_000, false, 3));
     }
 
-    private static List<Call> quickCalls(int count) {
+    private static List<ClientCall> quickCalls(int count) {
         return LongStream.range(0, count)
-                .mapToObj(i -> new Call(i * 10, i * 10 + 5, true, 1))
+                .mapToObj(i -> new ClientCall(i * 10, i * 10 + 5, true, 1))
                 .toList();
     }
 
-    private static Entry entry(long millis, String text) {
-        return new Entry(millis, Source.HEALTH, "AWAY", "a1", text);
+    private static TimelineEntry entry(long millis, String text) {
+        return new TimelineEntry(millis, Source.HEALTH, "AWAY", "a1", text);
     }
 
     private ScenarioResult result() {
-        Course course =
-                new Course(
+        Milestones course =
+                new Milestones(
                         OptionalLong.of(FAULT_MILLIS),
                         evidence,
                         detection,
@@ -60,7 +60,7 @@ class VerdictTest {
         return new ScenarioResult(
                 Scenario.ZONE_LOST,
                 course,
-                new Calls(calls),
+                new CallHistory(calls),
                 writes,
                 further,
                 detection.stream().toList());
@@ -88,9 +88,9 @@ class VerdictTest {
     @Test
     void eachObjectiveIsMissedJustBeyondItsBound() {
         detection = Optional.of(entry(FAULT_MILLIS + 10_001, "away"));
-        calls.add(new Call(9_000, 9_001, false, 3));
+        calls.add(new ClientCall(9_000, 9_001, false, 3));
         wholeMillis = OptionalLong.of(REPAIR_MILLIS + 60_001);
-        writes = Optional.of(new Writes(500, 1));
+        writes = Optional.of(new WriteCounts(500, 1));
 
         assertThat(missed())
                 .containsExactly(
@@ -125,24 +125,26 @@ class VerdictTest {
 
     @Test
     void aCheckOfTheFaultCounts() {
-        further = new Further(List.of(new Check("gaps", "none", "1", false)), List.of());
+        further =
+                new FaultResults(
+                        List.of(new ObjectiveCheck("gaps", "none", "1", false)), List.of());
 
         assertThat(missed()).containsExactly("gaps: 1");
     }
 
     @Test
     void disruptionCountsOverlappingCallsOnce() {
-        Calls seen =
-                new Calls(
+        CallHistory seen =
+                new CallHistory(
                         List.of(
-                                new Call(5_000, 5_020, false, 3),
-                                new Call(1_000, 2_000, true, 2),
-                                new Call(1_100, 1_700, true, 1),
-                                new Call(1_500, 2_400, true, 1),
-                                new Call(3_000, 3_500, true, 1)));
+                                new ClientCall(5_000, 5_020, false, 3),
+                                new ClientCall(1_000, 2_000, true, 2),
+                                new ClientCall(1_100, 1_700, true, 1),
+                                new ClientCall(1_500, 2_400, true, 1),
+                                new ClientCall(3_000, 3_500, true, 1)));
 
         assertThat(seen.disruptionMillis()).isEqualTo(1_420);
-        assertThat(seen.countBySecond(Call::succeeded)).containsExactly(0, 3, 0, 1, 0);
+        assertThat(seen.countBySecond(ClientCall::succeeded)).containsExactly(0, 3, 0, 1, 0);
         assertThat(seen.latencyBySecond(0.5)).containsExactly(0, 900, 0, 500, 0);
         assertThat(seen.latencyBySecond(1)).containsExactly(0, 1_000, 0, 500, 0);
     }
@@ -154,10 +156,13 @@ class VerdictTest {
         List.of(0, 1, 3).forEach(book::acknowledge);
         assertThat(book.newest()).hasValue(3);
 
-        assertThat(book.compare(BitSet.valueOf(new long[] {0b11011}))).isEqualTo(new Writes(3, 0));
-        assertThat(book.compare(BitSet.valueOf(new long[] {0b1001}))).isEqualTo(new Writes(3, 1));
-        book.miss(3);
-        assertThat(book.compare(BitSet.valueOf(new long[] {0b1111}))).isEqualTo(new Writes(3, 2));
+        assertThat(book.compare(BitSet.valueOf(new long[] {0b11011})))
+                .isEqualTo(new WriteCounts(3, 0));
+        assertThat(book.compare(BitSet.valueOf(new long[] {0b1001})))
+                .isEqualTo(new WriteCounts(3, 1));
+        book.markLost(3);
+        assertThat(book.compare(BitSet.valueOf(new long[] {0b1111})))
+                .isEqualTo(new WriteCounts(3, 2));
         assertThat(book.examples(BitSet.valueOf(new long[] {0b1001})))
                 .containsExactly("write 1 is not in the table", "write 3 was missing in a read");
     }
@@ -184,8 +189,8 @@ class VerdictTest {
         evidence = Optional.of(HOSTILE);
         finding = Optional.of(HOSTILE);
         further =
-                new Further(
-                        List.of(new Check(HOSTILE, HOSTILE, HOSTILE, true)),
+                new FaultResults(
+                        List.of(new ObjectiveCheck(HOSTILE, HOSTILE, HOSTILE, true)),
                         List.of(
                                 new Plot(HOSTILE, HOSTILE)
                                         .line(HOSTILE, Pen.SERVED, new double[] {1})));
@@ -211,7 +216,7 @@ class VerdictTest {
 
         assertThat(timeline.entries())
                 .hasSize(Timeline.ENTRIES_MAX + 2)
-                .map(Entry::text)
+                .map(TimelineEntry::text)
                 .endsWith("event", "further reports of Stator are left out", "repaired");
     }
 
@@ -224,7 +229,7 @@ class VerdictTest {
                     .contains(
                             "| `%s` | %d | %d | %d | %s |"
                                     .formatted(
-                                            scenario.word(),
+                                            scenario.label(),
                                             bounds.detectSeconds(),
                                             bounds.disruptionSeconds(),
                                             bounds.recoverSeconds(),

@@ -115,13 +115,13 @@ class DriverTest {
 
     private static Batches batches(long count) {
         return new Batches(
-                new Tables("t", 32, ValueText.WORDS),
-                Tables.Form.ITEMS,
+                new TableSpec("t", 32, ValueText.WORDS),
+                TableSpec.Form.ITEMS,
                 new Batches.Range(0, count * Batches.BATCH_ITEMS));
     }
 
-    private static Tally run(Driver driver, RequestSource source, Pace pace, long durationNanos)
-            throws Exception {
+    private static RequestStats run(
+            Driver driver, RequestSource source, Pacing pace, long durationNanos) throws Exception {
         return driver.run(new Driver.Slice(source, pace, durationNanos, new AtomicLong()))
                 .get(30, TimeUnit.SECONDS);
     }
@@ -129,7 +129,7 @@ class DriverTest {
     @Test
     void aClosedLoopRunsToTheEndOfItsSource() throws Exception {
         Driver driver = driver(request -> OK, 10_000);
-        Tally tally = run(driver, batches(100), new Pace.ClosedLoop(), NO_END);
+        RequestStats tally = run(driver, batches(100), new Pacing.ClosedLoop(), NO_END);
         assertThat(tally.successes()).isEqualTo(100);
         assertThat(tally.errors()).isEmpty();
         assertThat(tally.latencyMicros().getTotalCount()).isEqualTo(100);
@@ -139,7 +139,7 @@ class DriverTest {
     @Test
     void errorsAreCountedByType() throws Exception {
         Driver driver = driver(request -> request % 4 == 0 ? ERROR : OK, 10_000);
-        Tally tally = run(driver, batches(100), new Pace.ClosedLoop(), NO_END);
+        RequestStats tally = run(driver, batches(100), new Pacing.ClosedLoop(), NO_END);
         assertThat(tally.successes()).isEqualTo(75);
         assertThat(tally.errors()).containsOnlyKeys("ThrottlingException");
         assertThat(tally.errorCount()).isEqualTo(25);
@@ -152,11 +152,11 @@ class DriverTest {
         String partly = "HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         Driver driver = driver(request -> request == 3 ? partly : OK, 10_000);
         Batches batches = batches(10);
-        assertThat(run(driver, batches, new Pace.ClosedLoop(), NO_END).errors())
+        assertThat(run(driver, batches, new Pacing.ClosedLoop(), NO_END).errors())
                 .containsOnlyKeys("UnprocessedItems");
         assertThat(batches.isWritten()).isFalse();
         batches.rewind();
-        assertThat(run(driver, batches, new Pace.ClosedLoop(), NO_END).successes()).isEqualTo(1);
+        assertThat(run(driver, batches, new Pacing.ClosedLoop(), NO_END).successes()).isEqualTo(1);
         assertThat(batches.key()).isEqualTo(3);
         assertThat(batches.isWritten()).isTrue();
     }
@@ -167,10 +167,11 @@ class DriverTest {
         RequestSource gets =
                 RequestSource.of(
                         Workload.GET,
-                        new Tables("t", 900, ValueText.WORDS),
+                        new TableSpec("t", 900, ValueText.WORDS),
                         new RequestSource.KeySpace(10, KeyChooser.Distribution.UNIFORM),
                         new SplittableRandom(1));
-        Tally tally = run(driver, gets, new Pace.ClosedLoop(), TimeUnit.MILLISECONDS.toNanos(50));
+        RequestStats tally =
+                run(driver, gets, new Pacing.ClosedLoop(), TimeUnit.MILLISECONDS.toNanos(50));
         assertThat(tally.successes()).isZero();
         assertThat(tally.errors()).containsOnlyKeys("ItemMissing");
     }
@@ -178,7 +179,7 @@ class DriverTest {
     @Test
     void aLostConnectionIsOpenedAgain() throws Exception {
         Driver driver = driver(request -> request == 3 ? "" : OK, 10_000);
-        Tally tally = run(driver, batches(10), new Pace.ClosedLoop(), NO_END);
+        RequestStats tally = run(driver, batches(10), new Pacing.ClosedLoop(), NO_END);
         assertThat(tally.successes()).isEqualTo(9);
         assertThat(tally.errors()).containsOnlyKeys("ConnectionClosed");
     }
@@ -194,7 +195,7 @@ class DriverTest {
                             return OK;
                         },
                         50);
-        Tally tally = run(driver, batches(2), new Pace.ClosedLoop(), NO_END);
+        RequestStats tally = run(driver, batches(2), new Pacing.ClosedLoop(), NO_END);
         assertThat(tally.errors()).containsEntry("TimeOut", 1L);
         assertThat(tally.successes()).isEqualTo(1);
         assertThat(tally.latencyMicros().getMaxValue()).isGreaterThanOrEqualTo(50_000);
@@ -216,7 +217,7 @@ class DriverTest {
                             return OK;
                         },
                         10_000);
-        Tally tally = run(driver, batches(300), new Pace.OpenLoop(1000), NO_END);
+        RequestStats tally = run(driver, batches(300), new Pacing.OpenLoop(1000), NO_END);
         assertThat(tally.successes()).isEqualTo(300);
         assertThat(tally.latencyMicros().getMaxValue()).isGreaterThanOrEqualTo(200_000);
         assertThat(tally.latencyMicros().getCountBetweenValues(100_000, Long.MAX_VALUE / 2))
@@ -240,7 +241,7 @@ class DriverTest {
                         },
                         10_000);
         long duration = TimeUnit.MILLISECONDS.toNanos(100);
-        Tally tally = run(driver, batches(10_000), new Pace.OpenLoop(1000), duration);
+        RequestStats tally = run(driver, batches(10_000), new Pacing.OpenLoop(1000), duration);
         assertThat(tally.successes()).isEqualTo(1);
         assertThat(tally.errors()).containsEntry("NotSentInTime", 99L);
         assertThat(tally.latencyMicros().getTotalCount()).isEqualTo(100);

@@ -7,8 +7,8 @@ public final class Tallies {
     private Tallies() {}
 
     /** Of one second in which that many puts took 2 ms each, and that many failed. */
-    public static Tally ofSecond(int successes, int errors) {
-        Tally tally = new Tally();
+    public static RequestStats ofSecond(int successes, int errors) {
+        RequestStats tally = new RequestStats();
         for (int i = 0; i < successes; i++) {
             tally.success(Operation.PUT, TimeUnit.MILLISECONDS.toNanos(2));
         }

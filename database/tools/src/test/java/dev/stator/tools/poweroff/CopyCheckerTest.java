@@ -3,14 +3,14 @@ package dev.stator.tools.poweroff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.WorkloadItems;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CopyCheckerTest {
-    private static final Item A = Items.item(Table.key("a"), 1);
-    private static final Item LATER_A = Items.item(Table.key("a"), 2);
-    private static final Item UNINDEXED = ItemForm.keyItem(Table.key("b"));
+    private static final Item A = Items.item(PowerOffTable.key("a"), 1);
+    private static final Item LATER_A = Items.item(PowerOffTable.key("a"), 2);
+    private static final Item UNINDEXED = WorkloadItems.keyItem(PowerOffTable.key("b"));
 
     @Test
     void anEqualCopyPassesInAnyOrder() {

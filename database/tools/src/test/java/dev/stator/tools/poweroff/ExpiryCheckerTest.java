@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemKey;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.ViolationException;
 import org.junit.jupiter.api.Test;
 
 class ExpiryCheckerTest {
     private static final ItemKey KEY = ExpiryChecker.key(1);
-    private static final Item ITEM = Items.with(Items.item(KEY, 1), Table.EXPIRES, 100);
+    private static final Item ITEM = Items.with(Items.item(KEY, 1), PowerOffTable.EXPIRES, 100);
 
     private final ExpiryChecker checker = new ExpiryChecker();
 
     @Test
-    void anItemThatGoesAtItsTimePasses() throws FindingException {
+    void anItemThatGoesAtItsTimePasses() throws ViolationException {
         checker.written(KEY, 100);
         checker.check(Items.change(null, ITEM, false), 99);
         assertThat(checker.check(Items.table(ITEM), 99, 99)).isEmpty();
@@ -25,7 +25,7 @@ class ExpiryCheckerTest {
     }
 
     @Test
-    void anExpiredItemThatStaysIsFound() throws FindingException {
+    void anExpiredItemThatStaysIsFound() throws ViolationException {
         assertThat(checker.check(Items.table(ITEM), 105, 100))
                 .contains("poweroff/expiring-1 is still there");
     }
@@ -46,7 +46,7 @@ class ExpiryCheckerTest {
 
     @Test
     void aWrongAuthorOfADeleteIsFound() {
-        Item lasting = Items.item(Table.key("quiet-1"), 2);
+        Item lasting = Items.item(PowerOffTable.key("quiet-1"), 2);
         assertThatThrownBy(() -> checker.check(Items.change(ITEM, null, false), 100))
                 .hasMessageContaining("wrong author");
         assertThatThrownBy(() -> checker.check(Items.change(lasting, null, true), 100))

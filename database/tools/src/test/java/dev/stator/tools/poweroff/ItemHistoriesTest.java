@@ -8,7 +8,7 @@ import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
-import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.ViolationException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -37,13 +37,13 @@ class ItemHistoriesTest {
         histories.add(KEY, new ItemOperation(histories.nextNumber(), call, outcome, called, ended));
     }
 
-    private void find(ItemImage image) throws FindingException {
+    private void find(ItemImage image) throws ViolationException {
         long called = ++nanos;
         histories.check(image.present() ? Map.of(KEY, image) : Map.of(), called, ++nanos);
     }
 
     @Test
-    void whatWasAcknowledgedIsThereAtEachReading() throws FindingException {
+    void whatWasAcknowledgedIsThereAtEachReading() throws ViolationException {
         put(1, DONE);
         find(value(1));
         find(value(1));
@@ -54,7 +54,7 @@ class ItemHistoriesTest {
     }
 
     @Test
-    void anAcknowledgedWriteThatIsGoneIsFound() throws FindingException {
+    void anAcknowledgedWriteThatIsGoneIsFound() throws ViolationException {
         put(1, DONE);
         find(value(1));
         assertThatThrownBy(() -> find(ItemImage.ABSENT))
@@ -62,7 +62,7 @@ class ItemHistoriesTest {
     }
 
     @Test
-    void aWriteWithoutAnAnswerMayComeLater() throws FindingException {
+    void aWriteWithoutAnAnswerMayComeLater() throws ViolationException {
         put(1, DONE);
         put(2, new ItemOutcome.Unknown());
         find(value(1));

@@ -2,9 +2,9 @@ package dev.stator.tools.poweroff;
 
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
-import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,23 +20,27 @@ final class Items {
 
     /** As the write of that number leaves it. */
     static Item item(ItemKey key, long number) {
-        return ItemForm.item(
+        return WorkloadItems.item(
                 key, ItemImage.of(OptionalLong.of(number), OptionalLong.empty()), number, 0);
     }
 
     static Item with(Item item, String attribute, long value) {
         Map<String, AttributeValue> attributes = new TreeMap<>(item.attributes());
-        attributes.put(attribute, ItemForm.number(value));
+        attributes.put(attribute, WorkloadItems.number(value));
         return Item.of(attributes);
     }
 
     static Map<ItemKey, Item> table(Item... items) {
         return Stream.of(items)
-                .collect(Collectors.toMap(item -> ItemForm.key(Table.NAME, item), item -> item));
+                .collect(
+                        Collectors.toMap(
+                                item -> WorkloadItems.key(PowerOffTable.NAME, item), item -> item));
     }
 
-    static Change change(@Nullable Item before, @Nullable Item after, boolean byService) {
-        ItemKey key = ItemForm.key(Table.NAME, Objects.requireNonNullElse(before, after));
-        return new Change(key, Optional.ofNullable(before), Optional.ofNullable(after), byService);
+    static StreamChange change(@Nullable Item before, @Nullable Item after, boolean byService) {
+        ItemKey key =
+                WorkloadItems.key(PowerOffTable.NAME, Objects.requireNonNullElse(before, after));
+        return new StreamChange(
+                key, Optional.ofNullable(before), Optional.ofNullable(after), byService);
     }
 }

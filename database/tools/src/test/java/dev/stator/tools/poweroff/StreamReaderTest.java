@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StreamReaderTest {
-    private static final ItemKey KEY = Table.key("a");
+    private static final ItemKey KEY = PowerOffTable.key("a");
 
     private final Checkers checkers = new Checkers();
     private final StreamReader reader = new StreamReader("arn", checkers);
@@ -36,8 +36,8 @@ class StreamReaderTest {
         return "{'dynamodb':{'SequenceNumber':'%d','Keys':%s,'NewImage':%s}}"
                 .formatted(
                         sequenceNumber,
-                        Table.keyJson(key),
-                        Table.json(Items.item(key, 1).attributes()));
+                        PowerOffTable.keyJson(key),
+                        PowerOffTable.json(Items.item(key, 1).attributes()));
     }
 
     @Test
@@ -50,13 +50,14 @@ class StreamReaderTest {
         read(
                 shards,
                 "{'ShardIterator':'j'}",
-                "{'Records':[" + insert(Table.key("b"), 10) + "],'NextShardIterator':'k'}");
+                "{'Records':[" + insert(PowerOffTable.key("b"), 10) + "],'NextShardIterator':'k'}");
         assertThat(checkers.stream().records()).isEqualTo(2);
     }
 
     @Test
     void aSequenceNumberThatDoesNotRiseIsFound() {
-        String page = "{'Records':[" + insert(KEY, 10) + "," + insert(Table.key("b"), 9) + "]}";
+        String page =
+                "{'Records':[" + insert(KEY, 10) + "," + insert(PowerOffTable.key("b"), 9) + "]}";
         assertThatThrownBy(() ->
                         read(
                                 "{'StreamDescription':{'Shards':[{'ShardId':'p'}]}}",

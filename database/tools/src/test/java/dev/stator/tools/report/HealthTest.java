@@ -3,7 +3,7 @@ package dev.stator.tools.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.admin.GroupCall.Groups;
-import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.MonitorCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,9 +51,9 @@ class HealthTest {
     @Test
     void aRouterWithoutKeysIsAProblemWhileItsAlarmFires() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
-        List<WatchCall.Alarm> alarms =
+        List<MonitorCall.Alarm> alarms =
                 List.of(
-                        new WatchCall.Alarm(
+                        new MonitorCall.Alarm(
                                 "RouterWithoutKeys",
                                 "CRITICAL",
                                 "routers",
@@ -64,10 +64,10 @@ class HealthTest {
                                 "why",
                                 ""));
 
-        health.add(new WatchCall.Alarms(List.of(), alarms, List.of()));
+        health.add(new MonitorCall.Alarms(List.of(), alarms, List.of()));
         assertThat(health.isHealthy()).isTrue();
 
-        health.add(new WatchCall.Alarms(alarms, List.of(), List.of()));
+        health.add(new MonitorCall.Alarms(alarms, List.of(), List.of()));
         assertThat(health.isUnhealthy()).isTrue();
         assertThat(health.problemLines()).containsExactly("a router asks for no keys: why");
     }
@@ -75,9 +75,9 @@ class HealthTest {
     @Test
     void anAlarmAboutTheFunctionsIsRemarkedOn() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
-        List<WatchCall.Alarm> alarms =
+        List<MonitorCall.Alarm> alarms =
                 List.of(
-                        new WatchCall.Alarm(
+                        new MonitorCall.Alarm(
                                 "FunctionsInvalid",
                                 "critical",
                                 "",
@@ -88,7 +88,7 @@ class HealthTest {
                                 "why",
                                 ""));
 
-        health.add(new WatchCall.Alarms(alarms, alarms, List.of()));
+        health.add(new MonitorCall.Alarms(alarms, alarms, List.of()));
 
         assertThat(health.invalidFiles())
                 .containsExactly(
@@ -98,10 +98,10 @@ class HealthTest {
     @Test
     void anAlarmAboutTheCredentialsIsRemarkedOn() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
-        List<WatchCall.Alarm> alarms =
+        List<MonitorCall.Alarm> alarms =
                 Stream.of("CredentialsInvalid", "NodeWasSilent")
                         .map(name ->
-                                new WatchCall.Alarm(
+                                new MonitorCall.Alarm(
                                         name,
                                         "critical",
                                         "",
@@ -112,10 +112,10 @@ class HealthTest {
                                         "why",
                                         ""))
                         .toList();
-        health.add(new WatchCall.Alarms(alarms, alarms, List.of()));
+        health.add(new MonitorCall.Alarms(alarms, alarms, List.of()));
 
         assertThat(health.isHealthy()).isTrue();
-        assertThat(health.forPeople().lines().skip(1))
+        assertThat(health.asText().lines().skip(1))
                 .containsExactly(
                         "note: the credentials of b are invalid, so it could not start again: why");
         assertThat(health.invalidFiles()).hasSize(1);
@@ -123,7 +123,7 @@ class HealthTest {
 
     @Test
     void aNodeThatHasJustComeBackIsNotCalledUnneeded() {
-        assertThat(health(group(2, "a", "OK", "OK", "OK", "OK")).forPeople())
+        assertThat(health(group(2, "a", "OK", "OK", "OK", "OK")).asText())
                 .startsWith("healthy")
                 .doesNotContain("no answer");
     }
@@ -135,7 +135,7 @@ class HealthTest {
                         group(2, "a", "OK", "OK", "OK"),
                         group(3, "b", "OK", "OK", "OK", "AWAY LOG"));
         assertThat(health.isHealthy()).isTrue();
-        assertThat(health.forPeople())
+        assertThat(health.asText())
                 .isEqualTo(
                         "healthy: 2 partitions, each with a leader and three complete replicas; no answer from d, which no partition needs");
         assertThat(health.asJson())
@@ -144,7 +144,7 @@ class HealthTest {
 
     @Test
     void aReplicaThatWaitsForStreamRecordsIsUnhealthyThoughItHasItsItems() {
-        assertThat(health(group(2, "a", "OK", "OK", "LACKS_RECORDS")).forPeople().lines())
+        assertThat(health(group(2, "a", "OK", "OK", "LACKS_RECORDS")).asText().lines())
                 .containsExactly(
                         "unhealthy:",
                         "  node c waits for stream records: 1 partition (table songs; partition 2)");
@@ -158,7 +158,7 @@ class HealthTest {
                         group(3, "a", "OK", "AWAY", "INCOMPLETE"),
                         group(4, "", "DAMAGED", "MISSING", "STOPPED"));
         assertThat(health.isHealthy()).isFalse();
-        assertThat(health.forPeople().lines())
+        assertThat(health.asText().lines())
                 .containsExactly(
                         "unhealthy:",
                         "  no leader: 1 partition (table songs; partition 4)",
@@ -185,7 +185,7 @@ class HealthTest {
                         'LagSeconds':30,'Gaps':[{'From':'2026-01-01T00:00:00Z'}]},{'Table':'u','Days':1}],
                         'Findings':[{'Kind':'HOLE','Open':false,'Found':'2026-01-01T00:00:00Z','Detail':''}]}\
                         """));
-        assertThat(health.forPeople())
+        assertThat(health.asText())
                 .startsWith("healthy")
                 .contains("archive: restorable up to 30", "new epoch at 2026-01-01T11:00:00Z")
                 .contains("gaps in the recovery windows: 1")
@@ -207,7 +207,7 @@ class HealthTest {
                         'Error':'timed out'}],
                          'Findings':[{'Kind':'HOLE','Found':'2026-01-01T00:00:00Z','Open':true,'Detail':'x is missing'}]}\
                         """));
-        assertThat(health.forPeople())
+        assertThat(health.asText())
                 .containsSubsequence(
                         "unhealthy",
                         "the archive has an open finding: x is missing",
@@ -221,7 +221,7 @@ class HealthTest {
     void aClusterWithoutAnArchiveIsHealthyAndToldSo() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         health.addArchive(Answers.archive("{'State':'NONE'}"));
-        assertThat(health.forPeople()).startsWith("healthy").contains("no archive");
+        assertThat(health.asText()).startsWith("healthy").contains("no archive");
     }
 
     @Test
@@ -230,7 +230,7 @@ class HealthTest {
         health.addArchive(
                 Answers.archive(
                         "{'ShortBackups':1,'Losses':[{'Kind':'SHORT_BACKUP','Id':'b','Detail':'why'}]}"));
-        assertThat(health.forPeople()).startsWith("healthy").endsWith("short backups: why");
+        assertThat(health.asText()).startsWith("healthy").endsWith("short backups: why");
     }
 
     @Test
@@ -239,17 +239,17 @@ class HealthTest {
         health.addArchive(
                 Answers.archive(
                         "{'Findings':[{'Kind':'HOLE','Open':true,'Found':'2026-01-01T00:00:00Z','Detail':''}]}"));
-        assertThat(health.setLossesAside()).isEmpty();
+        assertThat(health.excludeLosses()).isEmpty();
 
         health.addArchive(
                 Answers.archive(
                         "{'LostBackups':3,'LostWindows':1,'Losses':[{'Kind':'BACKUP','Id':'b','Detail':'why'}]}"));
-        assertThat(health.forPeople())
+        assertThat(health.asText())
                 .contains(
                         "unhealthy",
                         "backups are lost: why; and 2 more",
                         "restore points are lost: 1");
-        assertThat(health.setLossesAside()).hasSize(3);
+        assertThat(health.excludeLosses()).hasSize(3);
         assertThat(health.isHealthy()).isTrue();
     }
 
@@ -259,7 +259,7 @@ class HealthTest {
         var archive =
                 Answers.archive("{'Losses':[{'Kind':'BACKUP','Id':'deletion-7','Detail':'why'}]}");
         health.addArchive(archive);
-        assertThat(health.forPeople()).contains("unhealthy", "a deletion waits: why");
+        assertThat(health.asText()).contains("unhealthy", "a deletion waits: why");
         assertThat(LossTable.of(archive).acceptable()).as("what --all gives up").isEmpty();
         assertThat(LossTable.of(archive).lines()).containsExactly("waiting deletion-7: why");
     }
@@ -270,12 +270,12 @@ class HealthTest {
         health.addArchive(
                 Answers.archive(
                         "{'Findings':[{'Open':true,'Kind':'TOO_LARGE','Found':'2026-01-01T00:00:00Z','Detail':'why'}]}"));
-        assertThat(health.forPeople()).contains("the archive is full: why").doesNotContain("gap");
+        assertThat(health.asText()).contains("the archive is full: why").doesNotContain("gap");
     }
 
     @Test
     void aLogReplicaIsNoWholeReplica() {
-        assertThat(health(group(2, "a", "OK", "OK", "OK ABSENT", "OK LOG")).forPeople())
+        assertThat(health(group(2, "a", "OK", "OK", "OK ABSENT", "OK LOG")).asText())
                 .contains("one of three replicas is not complete", "node c has no vote");
     }
 
@@ -299,7 +299,7 @@ class HealthTest {
             String group = group(2, "a", state, state, state);
             assertThat(health(group.replace("Entries':0", "Entries':1000")).isUnhealthy())
                     .isFalse();
-            assertThat(health(group.replace("Entries':0", "Entries':1001")).forPeople())
+            assertThat(health(group.replace("Entries':0", "Entries':1001")).asText())
                     .contains("node c is behind the leader");
         }
     }
@@ -308,7 +308,7 @@ class HealthTest {
     void aClusterWithoutMemDsIsNotHealthy() {
         Health health = Health.of(Answers.nodes(NODES.replace("true", "false")));
         Answers.groups(page(group(2, "a", "OK", "OK", "OK"))).groups().forEach(health::add);
-        assertThat(health.forPeople()).startsWith("unhealthy").contains("no MemDS node answers");
+        assertThat(health.asText()).startsWith("unhealthy").contains("no MemDS node answers");
     }
 
     @Test
@@ -318,7 +318,7 @@ class HealthTest {
                         IntStream.range(0, 10_000)
                                 .mapToObj(id -> group(id, "a", "OK", "OK", "AWAY"))
                                 .toArray(String[]::new));
-        assertThat(health.forPeople().lines())
+        assertThat(health.asText().lines())
                 .containsExactly(
                         "unhealthy:",
                         "  node c does not answer: 10000 partitions (table songs; partitions 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, ...); one of three replicas is not complete");
@@ -364,7 +364,7 @@ class HealthTest {
         Health health = Health.of(Answers.nodes("{'Nodes':[]}"));
         health.add(scrubs);
 
-        assertThat(health.forPeople())
+        assertThat(health.asText())
                 .contains(
                         "not verified by the scrub for two periods: 1 partition (table old; partition 3)");
         assertThat(health.asJson())

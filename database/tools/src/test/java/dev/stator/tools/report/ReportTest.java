@@ -6,12 +6,12 @@ import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import dev.stator.tools.load.BenchPlan;
 import dev.stator.tools.load.BenchResult;
-import dev.stator.tools.load.BenchResult.Measured;
 import dev.stator.tools.load.BenchResult.Series;
+import dev.stator.tools.load.BenchResult.SliceResult;
 import dev.stator.tools.load.KeyChooser.Distribution;
-import dev.stator.tools.load.Pace;
+import dev.stator.tools.load.Pacing;
 import dev.stator.tools.load.RequestSource.KeySpace;
-import dev.stator.tools.load.Tables;
+import dev.stator.tools.load.TableSpec;
 import dev.stator.tools.load.Tallies;
 import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
@@ -34,11 +34,11 @@ class ReportTest {
                         List.of(ONE, TWO),
                         List.of(Workload.WRITE),
                         new Credentials("any", "any", "us-east-1", "dynamodb"),
-                        new BenchPlan.Client(32, 1, 10_000, null),
-                        new BenchPlan.Timing(new Pace.OpenLoop(500), 1, 1, 2),
+                        new BenchPlan.ClientSettings(32, 1, 10_000, null),
+                        new BenchPlan.Timing(new Pacing.OpenLoop(500), 1, 1, 2),
                         List.of(
-                                new BenchPlan.Data(
-                                        new Tables("t", 900, ValueText.WORDS),
+                                new BenchPlan.DataSet(
+                                        new TableSpec("t", 900, ValueText.WORDS),
                                         new KeySpace(10, Distribution.UNIFORM),
                                         false)),
                         7);
@@ -48,12 +48,12 @@ class ReportTest {
                         ONE,
                         10,
                         List.of(
-                                new Measured(
+                                new SliceResult(
                                         Tallies.ofSecond(300, 0),
                                         30_000_000,
                                         Optional.of(60_000_000L),
                                         Optional.of(4_000_000L)),
-                                new Measured(
+                                new SliceResult(
                                         Tallies.ofSecond(100, 5),
                                         10_000_000,
                                         Optional.of(20_000_000L),
@@ -64,12 +64,12 @@ class ReportTest {
                         TWO,
                         10,
                         List.of(
-                                new Measured(
+                                new SliceResult(
                                         Tallies.ofSecond(100, 0),
                                         10_000_000,
                                         Optional.empty(),
                                         Optional.empty()),
-                                new Measured(
+                                new SliceResult(
                                         Tallies.ofSecond(100, 0),
                                         10_000_000,
                                         Optional.of(0L),

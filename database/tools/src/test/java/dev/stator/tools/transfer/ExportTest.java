@@ -59,7 +59,7 @@ class ExportTest {
                     new ExportPlan(
                             "tiny",
                             null,
-                            ExportPlan.Form.JSONL,
+                            ExportPlan.OutputFormat.JSONL,
                             false,
                             Double.POSITIVE_INFINITY,
                             false,
@@ -72,7 +72,7 @@ class ExportTest {
         }
     }
 
-    private static final class Silence implements TransferProgress {
+    private static final class Silence implements ImportExportProgress {
         @Override
         public void bad(BadRow row) {}
 
@@ -80,6 +80,6 @@ class ExportTest {
         public void note(String text) {}
 
         @Override
-        public void now(double share, long rows) {}
+        public void update(double share, long rows) {}
     }
 }

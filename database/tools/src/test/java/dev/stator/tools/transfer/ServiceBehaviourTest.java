@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.stator.tools.client.AwsProfile;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.Profile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transfers with a server that throttles, lets keys expire, or stands behind a proxy. */
-class ServiceBehaviourTest implements TransferProgress {
+class ServiceBehaviourTest implements ImportExportProgress {
     private static final Credentials ANY = new Credentials("any", "any", "us-east-1", "dynamodb");
     private static final String TABLE =
             "{'Table':{'KeySchema':[{'AttributeName':'id','KeyType':'HASH'}]}}";
@@ -99,7 +99,7 @@ class ServiceBehaviourTest implements TransferProgress {
     }
 
     private Export.Result export(
-            String name, ExportPlan.Form form, Endpoint endpoint, Credentials credentials)
+            String name, ExportPlan.OutputFormat form, Endpoint endpoint, Credentials credentials)
             throws Exception {
         ExportPlan plan =
                 new ExportPlan(
@@ -115,7 +115,8 @@ class ServiceBehaviourTest implements TransferProgress {
 
     @ParameterizedTest
     @CsvSource({"out, JSONL", "out.gz, JSONL", "out, CSV", "out, SERVICE"})
-    void anExportGoesOnBehindItsLastPage(String name, ExportPlan.Form form) throws Exception {
+    void anExportGoesOnBehindItsLastPage(String name, ExportPlan.OutputFormat form)
+            throws Exception {
         errors.add("AccessDeniedException");
         assertThatThrownBy(() -> export(name, form, direct(), ANY))
                 .hasMessageContaining("AccessDenied");
@@ -125,7 +126,7 @@ class ServiceBehaviourTest implements TransferProgress {
         assertThat(export(name, form, direct(), ANY).items()).isEqualTo(2);
         assertThat(requests).hasSize(2);
         assertThat(directory).isDirectoryNotContaining("glob:**.part*");
-        if (form == ExportPlan.Form.CSV) {
+        if (form == ExportPlan.OutputFormat.CSV) {
             assertThat(directory.resolve(name)).hasContent("id:S,x:N\na,1\nb,");
         }
     }
@@ -147,9 +148,9 @@ class ServiceBehaviourTest implements TransferProgress {
 
         export(
                 "out",
-                ExportPlan.Form.JSONL,
+                ExportPlan.OutputFormat.JSONL,
                 direct(),
-                new Credentials(new Profile(profile, environment), "us-east-1", "dynamodb"));
+                new Credentials(new AwsProfile(profile, environment), "us-east-1", "dynamodb"));
 
         assertThat(directory.resolve("out")).content().hasLineCount(2);
         assertThat(requests.getFirst()).contains("Credential=OLD/");
@@ -167,7 +168,7 @@ class ServiceBehaviourTest implements TransferProgress {
 
         export(
                 "out",
-                ExportPlan.Form.JSONL,
+                ExportPlan.OutputFormat.JSONL,
                 at("http://tables.invalid").behindProxyOf(environment),
                 ANY);
 
@@ -189,16 +190,16 @@ class ServiceBehaviourTest implements TransferProgress {
     @Test
     void aConnectionWaitsWhileOthersSucceedOrAPageIsBeingPaidFor() {
         AtomicLong nanos = new AtomicLong();
-        Patience patience = new Patience(nanos::get);
+        RetryTimeout patience = new RetryTimeout(nanos::get);
         patience.answered();
         nanos.set(TimeUnit.SECONDS.toNanos(170));
         patience.succeeded();
         patience.charged(128);
         nanos.set(TimeUnit.SECONDS.toNanos(340));
-        assertThat(patience.isOver(0, false)).isFalse();
+        assertThat(patience.hasExpired(0, false)).isFalse();
         nanos.set(TimeUnit.SECONDS.toNanos(400));
-        assertThat(patience.isOver(0, false)).isTrue();
-        assertThat(patience.isOver(0, true)).isFalse();
+        assertThat(patience.hasExpired(0, false)).isTrue();
+        assertThat(patience.hasExpired(0, true)).isFalse();
     }
 
     @Override
@@ -210,5 +211,5 @@ class ServiceBehaviourTest implements TransferProgress {
     }
 
     @Override
-    public void now(double part, long records) {}
+    public void update(double part, long records) {}
 }

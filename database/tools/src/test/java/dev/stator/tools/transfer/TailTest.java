@@ -184,7 +184,7 @@ class TailTest {
         refusal = "TrimmedDataAccessException";
 
         assertThatThrownBy(() -> tail(true))
-                .isInstanceOf(TransferException.class)
+                .isInstanceOf(ImportExportException.class)
                 .hasMessageContaining("records of two were trimmed before they were read");
     }
 
@@ -193,7 +193,7 @@ class TailTest {
         table = "{'TableName':'orders'}";
 
         assertThatThrownBy(() -> tail(false))
-                .isInstanceOf(TransferException.class)
+                .isInstanceOf(ImportExportException.class)
                 .hasMessageContaining(
                         "table orders has no stream; enable one: aws dynamodb update-table"
                                 + " --table-name orders --stream-specification"

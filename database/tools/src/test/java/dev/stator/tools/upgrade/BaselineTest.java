@@ -3,12 +3,12 @@ package dev.stator.tools.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.model.admin.WatchCall.AskedNode;
-import dev.stator.model.admin.WatchCall.MeasuredNode;
-import dev.stator.model.admin.WatchCall.Quality;
-import dev.stator.model.admin.WatchCall.Tallies;
-import dev.stator.model.admin.WatchCall.Tally;
-import dev.stator.tools.canary.Figures;
+import dev.stator.model.admin.MonitorCall.AskedNode;
+import dev.stator.model.admin.MonitorCall.MeasuredNode;
+import dev.stator.model.admin.MonitorCall.Quality;
+import dev.stator.model.admin.MonitorCall.Tallies;
+import dev.stator.model.admin.MonitorCall.Tally;
+import dev.stator.tools.canary.CallStats;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -23,10 +23,10 @@ class BaselineTest {
     private static final Instant NOW = Instant.parse("2026-12-24T18:00:00Z");
     private static final String NODE = "reads at node a";
 
-    private static Reading reading(
+    private static StatsSample reading(
             String subject, long calls, long failed, double p50, double p99) {
-        Reading reading = new Reading();
-        reading.figures().put(subject, new Figures(calls, failed, p50, p99));
+        StatsSample reading = new StatsSample();
+        reading.stats().put(subject, new CallStats(calls, failed, p50, p99));
         return reading;
     }
 
@@ -37,27 +37,27 @@ class BaselineTest {
     @Test
     void errorsRiseBeyondTwiceTheEarlierShare() {
         Baseline baseline = after(10_000, 10, 1, 5);
-        assertThat(baseline.rises(reading(NODE, 10_000, 20, 1, 5), 2)).isEmpty();
-        assertThat(baseline.rises(reading(NODE, 10_000, 30, 1, 5), 2))
+        assertThat(baseline.regressions(reading(NODE, 10_000, 20, 1, 5), 2)).isEmpty();
+        assertThat(baseline.regressions(reading(NODE, 10_000, 30, 1, 5), 2))
                 .containsExactly(NODE + ": 30 of 10000 have failed; 10 of 10000 at the last check");
     }
 
     @Test
     void withoutEarlierFiguresOnlyErrorsCount() {
-        assertThat(Baseline.none().rises(reading(NODE, 500, 2, 900, 900), 2)).isEmpty();
-        assertThat(Baseline.none().rises(reading(NODE, 500, 3, 1, 1), 2))
+        assertThat(Baseline.none().regressions(reading(NODE, 500, 2, 900, 900), 2)).isEmpty();
+        assertThat(Baseline.none().regressions(reading(NODE, 500, 3, 1, 1), 2))
                 .containsExactly(NODE + ": 3 of 500 have failed");
     }
 
     @Test
     void latencyRisesBeyondTheFactorAndTheSlack() {
         Baseline baseline = after(1_000, 0, 10, 50);
-        assertThat(baseline.rises(reading(NODE, 1_000, 0, 25, 300), 2)).isEmpty();
-        assertThat(baseline.rises(reading(NODE, 99, 0, 500, 900), 2)).isEmpty();
-        assertThat(baseline.rises(reading(NODE, 1_000, 0, 26, 50), 3)).isEmpty();
-        assertThat(baseline.rises(reading(NODE, 1_000, 0, 26, 50), 2))
+        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 25, 300), 2)).isEmpty();
+        assertThat(baseline.regressions(reading(NODE, 99, 0, 500, 900), 2)).isEmpty();
+        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 26, 50), 3)).isEmpty();
+        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 26, 50), 2))
                 .containsExactly(NODE + ": the median is 26.0 ms; 10.0 ms at the last check");
-        assertThat(baseline.rises(reading(NODE, 1_000, 0, 10, 301), 2))
+        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 10, 301), 2))
                 .singleElement()
                 .asString()
                 .contains("99th percentile");
@@ -66,7 +66,7 @@ class BaselineTest {
     @Test
     void smallRisesDoNotAddUp() {
         Baseline baseline = after(1_000, 0, 10, 50).with(reading(NODE, 1_000, 0, 20, 50), NOW);
-        assertThat(baseline.rises(reading(NODE, 1_000, 0, 40, 50), 2))
+        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 40, 50), 2))
                 .containsExactly(NODE + ": the median is 40.0 ms; 10.0 ms at the first check");
     }
 
@@ -74,20 +74,24 @@ class BaselineTest {
     void anotherEndpointStandsInForOneThatWasNotChecked() {
         Baseline baseline =
                 Baseline.none().with(reading("reads of the canary at http://a", 200, 0, 2, 9), NOW);
-        assertThat(baseline.rises(reading("reads of the canary at http://b", 200, 0, 50, 60), 2))
+        assertThat(
+                        baseline.regressions(
+                                reading("reads of the canary at http://b", 200, 0, 50, 60), 2))
                 .hasSize(1);
-        assertThat(baseline.rises(reading("writes of the canary at http://b", 200, 0, 50, 60), 2))
+        assertThat(
+                        baseline.regressions(
+                                reading("writes of the canary at http://b", 200, 0, 50, 60), 2))
                 .isEmpty();
     }
 
     @Test
     void nodesThatDidNotAnswerHaveNoFigures() {
-        Reading reading = new Reading();
+        StatsSample reading = new StatsSample();
         Tally none = new Tally(0, 0, 0, Optional.empty());
         Tally some = new Tally(200, 4, 0, Optional.of(new Quality(0.98, 1.5, 8)));
         reading.addNodes(
                 List.of(node("a", "ANSWERED", some, none), node("b", "OLDER", none, none)));
-        assertThat(reading.figures()).containsEntry(NODE, new Figures(200, 4, 1.5, 8));
+        assertThat(reading.stats()).containsEntry(NODE, new CallStats(200, 4, 1.5, 8));
         assertThat(reading.hasNode("b")).isFalse();
     }
 
@@ -106,8 +110,8 @@ class BaselineTest {
         Path file = directory.resolve("new/state.json");
         assertThat(Baseline.read(file, NOW).exists()).isFalse();
         after(1_000, 1, 10, 50).write(file);
-        assertThat(Baseline.read(file, NOW.plus(Baseline.AGE_MAX)).last().figures())
-                .containsEntry(NODE, new Figures(1_000, 1, 10, 50));
+        assertThat(Baseline.read(file, NOW.plus(Baseline.AGE_MAX)).last().stats())
+                .containsEntry(NODE, new CallStats(1_000, 1, 10, 50));
         assertThat(Baseline.read(file, NOW.plus(Baseline.AGE_MAX).plusSeconds(1)).exists())
                 .isFalse();
     }

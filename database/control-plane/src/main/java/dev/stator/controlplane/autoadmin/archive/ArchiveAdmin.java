@@ -15,13 +15,13 @@ import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Claim;
 import dev.stator.protocol.archive.ArchiveListing;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.format.Dating;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.format.TimeRecord;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.messages.Compatibility;
-import dev.stator.protocol.messages.Message.ArchiveSettingsTold;
+import dev.stator.protocol.messages.Message.ArchiveSettingsReported;
 import dev.stator.protocol.messages.Message.SpoolReported;
 import dev.stator.replication.NodeId;
 import java.time.Instant;
@@ -42,7 +42,7 @@ public final class ArchiveAdmin {
     private static final long ACCEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     /** For so long after its creation, an archived table may lack a window although all is well. */
-    private static final long YOUNG_MILLIS = TimeUnit.MINUTES.toMillis(10);
+    private static final long NEW_TABLE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private static final ControlCall.ArchiveChecked NO_ARCHIVE =
             ControlCall.ArchiveChecked.failed(
@@ -86,7 +86,7 @@ public final class ArchiveAdmin {
         return context.host().archive().filter(ArchivePort::archivesAll).isPresent()
                 && epoch.exists()
                 && createdMillis >= context.pastMillis(epoch.sinceMillis())
-                && context.wallMillis() - createdMillis < YOUNG_MILLIS;
+                && context.wallMillis() - createdMillis < NEW_TABLE_MILLIS;
     }
 
     /** Returns the epoch to read from, once it is known to hold this cluster's history. */
@@ -107,7 +107,7 @@ public final class ArchiveAdmin {
         if (!isArchived(TableId.NONE) && !context.records().epoch().exists()) {
             return context.wallMillis();
         }
-        long micros = status().map(status -> status.moments().retentionMicros()).orElse(0L);
+        long micros = status().map(status -> status.spans().retentionMicros()).orElse(0L);
         return Math.min(context.wallMillis(), TimeUnit.MICROSECONDS.toMillis(micros));
     }
 
@@ -140,75 +140,81 @@ public final class ArchiveAdmin {
      * tenure has read the archive, what the last one has recorded of the same place stands. None
      * counts while a check that an outage has held up may still find a loss.
      */
-    public boolean hasMomentOf(TableId table) {
-        return control.filter(present -> present.hasMomentOf(table)).isPresent();
+    public boolean hasRestorePoint(TableId table) {
+        return control.filter(active -> active.hasRestorePoint(table)).isPresent();
     }
 
-    public boolean isCheckHeldUp() {
-        return control.filter(ArchiveControl::isCheckHeldUp).isPresent();
+    public boolean isCheckStalled() {
+        return control.filter(ArchiveControl::isCheckStalled).isPresent();
     }
 
     /** Returns whether an earlier epoch that is not read yet may add this moment, or later ones. */
     public boolean isReading(long micros) {
-        return control.filter(present -> present.others().isReading(micros)).isPresent();
+        return control.filter(active -> active.others().isReading(micros)).isPresent();
     }
 
     /**
      * Returns where to read a moment: in the present epoch, unless only an earlier one has it. It
      * is empty while that is not known.
      */
-    public Optional<TableMoment> locate(TableId table, long micros) {
-        Optional<TableMoment> present = epoch().map(epoch -> new TableMoment(epoch, table, micros));
-        if (present.isEmpty()
+    public Optional<RestorePoint> locate(TableId table, long micros) {
+        Optional<RestorePoint> located =
+                epoch().map(epoch -> new RestorePoint(epoch, table, micros));
+        if (located.isEmpty()
                 || window(table).filter(window -> window.contains(micros)).isPresent()) {
-            return present;
+            return located;
         }
         return control.orElseThrow()
                 .others()
                 .history()
                 .find(table, micros)
-                .or(() -> present.filter(_ -> !isReading(micros)));
+                .or(() -> located.filter(_ -> !isReading(micros)));
     }
 
     /** Returns where to read the moment of a backup; empty while that is not known. */
-    public Optional<TableMoment> locate(TableMoment moment) {
-        if (isPresent(moment) || context.host().oldArchives().isEmpty()) {
-            return Optional.of(moment);
+    public Optional<RestorePoint> locate(RestorePoint restorePoint) {
+        if (isInCurrentEpoch(restorePoint) || context.host().oldArchives().isEmpty()) {
+            return Optional.of(restorePoint);
         }
-        return control.flatMap(present -> present.others().history().checkOf(moment).contents())
+        return control.flatMap(
+                        located -> located.others().history().checkOf(restorePoint).contents())
                 .map(contents ->
                         contents instanceof EpochCheck.Found found
-                                ? TableMoment.of(found.where(), moment.table(), moment.atMicros())
-                                : moment);
+                                ? RestorePoint.of(
+                                        found.where(),
+                                        restorePoint.table(),
+                                        restorePoint.atMicros())
+                                : restorePoint);
     }
 
     /** Returns the last moment that earlier epochs have of a table, once they are checked. */
-    public Optional<TableMoment> lastEarlierMoment(TableId table) {
+    public Optional<RestorePoint> lastEarlierRestorePoint(TableId table) {
         return control.map(ArchiveControl::others)
                 .filter(others -> others.isComplete() && !others.isReading(0))
                 .flatMap(others -> others.history().last(table));
     }
 
-    private boolean isPresent(TableMoment moment) {
-        return moment.old().isEmpty() && moment.epoch() == context.records().epoch().epoch();
+    private boolean isInCurrentEpoch(RestorePoint restorePoint) {
+        return restorePoint.old().isEmpty()
+                && restorePoint.epoch() == context.records().epoch().epoch();
     }
 
     /** Judges the moment of a backup that has been available, wherever it lies. */
-    public Verdict verdict(TableMoment moment) {
-        if (control.isPresent() && !isPresent(moment)) {
-            return control.get().others().history().verdict(moment);
+    public RestorePointVerdict verdict(RestorePoint restorePoint) {
+        if (control.isPresent() && !isInCurrentEpoch(restorePoint)) {
+            return control.get().others().history().verdict(restorePoint);
         }
-        ArchiveAssignment.Pin pin = EpochHistory.pinOf(moment);
-        return status().map(ArchiveStatus::moments)
-                .<Verdict>map(moments ->
-                        moments.wholePins().contains(pin)
-                                ? new Verdict.Whole()
-                                : new Verdict.Lost(
-                                        moments.lostPins()
+        ArchiveAssignment.Pin pin = EpochHistory.pinOf(restorePoint);
+        return status().map(ArchiveStatus::spans)
+                .<RestorePointVerdict>map(spans ->
+                        spans.intactPins().contains(pin)
+                                ? new RestorePointVerdict.Intact()
+                                : new RestorePointVerdict.Lost(
+                                        spans.lostPins()
                                                 .getOrDefault(
                                                         pin,
                                                         "the archive lacks some of its items")))
-                .orElseGet(Verdict.Unchecked::new);
+                .orElseGet(RestorePointVerdict.Unchecked::new);
     }
 
     /** Returns the moments that windows have lost in any epoch, unless that was accepted. */
@@ -217,8 +223,8 @@ public final class ArchiveAdmin {
             return context.records().epoch().lost();
         }
         return control.stream()
-                .flatMap(present ->
-                        Stream.concat(present.others().losses(), present.losses().stream()))
+                .flatMap(
+                        active -> Stream.concat(active.others().losses(), active.losses().stream()))
                 .toList();
     }
 
@@ -233,7 +239,7 @@ public final class ArchiveAdmin {
                 .findFirst()
                 .orElse(
                         clockGaps(table).anyMatch(gap -> gap.contains(micros))
-                                ? ": " + ArchivedMoments.WRONG_CLOCK
+                                ? ": " + RestorableSpans.WRONG_CLOCK
                                 : "");
     }
 
@@ -241,7 +247,7 @@ public final class ArchiveAdmin {
     public Stream<ArchiveStatus.Gap> clockGaps(TableId table) {
         return status().stream()
                 .flatMap(status ->
-                        status.moments().clockGaps().getOrDefault(table, List.of()).stream());
+                        status.spans().clockGaps().getOrDefault(table, List.of()).stream());
     }
 
     /**
@@ -249,7 +255,7 @@ public final class ArchiveAdmin {
      */
     public Optional<String> aheadOfClock(TableId table) {
         long limitMicros =
-                TimeUnit.MILLISECONDS.toMicros(context.wallMillis()) + Dating.TOLERANCE_MICROS;
+                TimeUnit.MILLISECONDS.toMicros(context.wallMillis()) + TimeRecord.TOLERANCE_MICROS;
         return window(table)
                 .filter(window ->
                         window.latestMicros() > limitMicros
@@ -283,19 +289,19 @@ public final class ArchiveAdmin {
      */
     public void acceptLoss(TableId table, Runnable then) {
         control.ifPresentOrElse(
-                present -> {
-                    present.accept(table);
-                    present.others()
+                active -> {
+                    active.accept(table);
+                    active.others()
                             .accept(
                                     table,
                                     () ->
-                                            settle(
+                                            flush(
                                                     table,
                                                     ACCEPT_NANOS,
                                                     () ->
-                                                            settleUntil(
+                                                            flushUntil(
                                                                     table,
-                                                                    () -> !present.hasLost(table),
+                                                                    () -> !active.hasLost(table),
                                                                     ACCEPT_NANOS,
                                                                     then)));
                 },
@@ -307,9 +313,9 @@ public final class ArchiveAdmin {
      *
      * @param then runs when that is done or has failed, and after {@code waitNanos} at the latest
      */
-    public void settle(TableId table, long waitNanos, Runnable then) {
+    public void flush(TableId table, long waitNanos, Runnable then) {
         control.ifPresentOrElse(
-                present -> present.demands().settle(table, waitNanos, then),
+                active -> active.uploadRequests().flush(table, waitNanos, then),
                 () -> context.next(then));
     }
 
@@ -318,32 +324,32 @@ public final class ArchiveAdmin {
      *
      * @param then runs when it holds, and after {@code waitNanos} at the latest
      */
-    public void settleUntil(TableId table, BooleanSupplier isDone, long waitNanos, Runnable then) {
+    public void flushUntil(TableId table, BooleanSupplier isDone, long waitNanos, Runnable then) {
         control.ifPresentOrElse(
-                present -> present.demands().await(table, isDone, waitNanos, then),
+                active -> active.uploadRequests().await(table, isDone, waitNanos, then),
                 () -> context.next(then));
     }
 
     /**
      * Keeps moments of tables in the archive, and these tables archived.
      *
-     * @param holder is asked with every tick, and before every assignment
+     * @param source is asked with every tick, and before every assignment
      */
-    public void pinBy(Supplier<List<ArchiveAssignment.Pin>> holder) {
-        control.ifPresent(present -> present.tables().pinBy(holder));
+    public void addPinSource(Supplier<List<ArchiveAssignment.Pin>> source) {
+        control.ifPresent(active -> active.tables().addPinSource(source));
     }
 
     /**
      * Asks for a demand that begins after this call, and returns its number; zero without an
      * archive.
      */
-    public long demand(TableId table) {
-        return control.map(present -> present.demands().want(table)).orElse(0L);
+    public long requestUpload(TableId table) {
+        return control.map(active -> active.uploadRequests().request(table)).orElse(0L);
     }
 
     /** Returns whether a base that was ordered before that time has neither come nor failed. */
-    public boolean awaitsBaseOrderedBefore(long nanos) {
-        return control.filter(present -> present.bases().hasOrderBefore(nanos)).isPresent();
+    public boolean awaitsFullCopyOrderedBefore(long nanos) {
+        return control.filter(active -> active.fullCopies().hasOrderBefore(nanos)).isPresent();
     }
 
     /** Returns why the object store takes no changes at present. */
@@ -358,48 +364,48 @@ public final class ArchiveAdmin {
 
     /**
      * Asks the archivist whether the store has what a new backup of the table needs. It has
-     * answered once {@link ArchivedMoments#backupsChecked} reaches the result.
+     * answered once {@link RestorableSpans#backupsChecked} reaches the result.
      */
     public long checkForBackup(TableId table) {
         return control.orElseThrow().checkForBackup(table);
     }
 
     /** Returns whether a node that is not away has entries that the archive has not folded yet. */
-    public boolean hasUnfolded(NodeId node) {
-        return control.filter(present -> present.hasUnfolded(node)).isPresent();
+    public boolean hasUncompacted(NodeId node) {
+        return control.filter(active -> active.hasUncompacted(node)).isPresent();
     }
 
     /** Returns the error that keeps such entries of the node from being folded. */
     public Optional<String> obstacleOf(NodeId node) {
-        return control.flatMap(present -> present.obstacleOf(node));
+        return control.flatMap(active -> active.obstacleOf(node));
     }
 
     // ---- For the tenure
 
     public void changed(TableRecord record) {
-        control.ifPresent(present -> present.changed(record));
+        control.ifPresent(active -> active.changed(record));
     }
 
     public void removed(TableId table) {
-        control.ifPresent(present -> present.tables().removed(table));
+        control.ifPresent(active -> active.tables().removed(table));
     }
 
     public void tick() {
         if (TimeUnit.MILLISECONDS.toMicros(tickMillis - context.wallMillis())
-                > Dating.TOLERANCE_MICROS) {
+                > TimeRecord.TOLERANCE_MICROS) {
             // The next marks end the gap of a clock that was ahead.
-            control.ifPresent(present -> present.demands().wantAll());
+            control.ifPresent(active -> active.uploadRequests().requestAll());
         }
         tickMillis = context.wallMillis();
         control.ifPresent(ArchiveControl::tick);
     }
 
-    public boolean isQuiet() {
-        return !isAvailable() || control.orElseThrow().isQuiet();
+    public boolean isIdle() {
+        return !isAvailable() || control.orElseThrow().isIdle();
     }
 
-    public void reported(NodeId node, SpoolReported told) {
-        control.ifPresent(present -> present.reported(node, told));
+    public void reported(NodeId node, SpoolReported response) {
+        control.ifPresent(active -> active.reported(node, response));
     }
 
     public void describe(ArchiveCall.DescribeArchive request, Consumer<AdminResponse> reply) {
@@ -409,7 +415,7 @@ public final class ArchiveAdmin {
                         checkObjects();
                     }
                     return new AdminResponse.Archive(
-                            control.map(present -> present.list(request.startAfter()))
+                            control.map(active -> active.list(request.startAfter()))
                                     .orElseGet(this::listNone));
                 },
                 reply);
@@ -420,8 +426,8 @@ public final class ArchiveAdmin {
         control.ifPresent(ArchiveControl::confirmClock);
     }
 
-    public void told(NodeId node, ArchiveSettingsTold told) {
-        check.ifPresent(present -> present.told(node, told));
+    public void onSettings(NodeId node, ArchiveSettingsReported response) {
+        check.ifPresent(active -> active.onSettings(node, response));
     }
 
     public void check(ControlCall.CheckArchive call, Consumer<AdminResponse> reply) {
@@ -431,7 +437,7 @@ public final class ArchiveAdmin {
                                 ? Compatibility.answerOfOlder(call)
                                 : AdminResponse.Answered.to(
                                         call,
-                                        check.map(present -> present.answer(call))
+                                        check.map(active -> active.answer(call))
                                                 .orElse(NO_ARCHIVE)),
                 reply);
     }

@@ -9,11 +9,11 @@ import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchivedMoments;
 import dev.stator.protocol.archive.Backup;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.messages.Address;
-import dev.stator.protocol.messages.Message.ArchiveSettingsTold;
+import dev.stator.protocol.messages.Message.ArchiveSettingsReported;
 import dev.stator.protocol.messages.Message.AskArchiveSettings;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
@@ -39,12 +39,12 @@ final class ArchiveCheck {
     private final AdminContext context;
     private final ArchivePort port;
     private final ArchiveControl control;
-    private final Function<TableMoment, Verdict> verdicts;
+    private final Function<RestorePoint, RestorePointVerdict> verdicts;
 
     /** The commands that share the present check, which began after the first call of each. */
     private final SequencedSet<Integer> runs = new LinkedHashSet<>();
 
-    private final Map<NodeId, ArchiveSettingsTold> settings = new TreeMap<>();
+    private final Map<NodeId, ArchiveSettingsReported> settings = new TreeMap<>();
     private long callId;
     private long sinceMillis;
 
@@ -52,34 +52,34 @@ final class ArchiveCheck {
             AdminContext context,
             ArchivePort port,
             ArchiveControl control,
-            Function<TableMoment, Verdict> verdicts) {
+            Function<RestorePoint, RestorePointVerdict> verdicts) {
         this.verdicts = verdicts;
         this.context = context;
         this.port = port;
         this.control = control;
     }
 
-    void told(NodeId node, ArchiveSettingsTold told) {
-        if (told.callId() == callId) {
-            settings.put(node, told);
+    void onSettings(NodeId node, ArchiveSettingsReported reported) {
+        if (reported.callId() == callId) {
+            settings.put(node, reported);
         }
     }
 
     ArchiveChecked answer(CheckArchive call) {
-        String place = port.places().getFirst();
-        if (!plain(call.place()).equals(plain(place))) {
+        String location = port.locations().getFirst();
+        if (!normalize(call.place()).equals(normalize(location))) {
             return ArchiveChecked.failed(
-                    "the cluster archives in %s, and not in %s".formatted(place, call.place()));
+                    "the cluster archives in %s, and not in %s".formatted(location, call.place()));
         }
         if (runs.add(call.run())) {
             begin();
         }
-        Reasons reasons = new Reasons();
-        compareNodes(place, reasons);
+        CheckFindings reasons = new CheckFindings();
+        compareNodes(location, reasons);
         if (!control.isSettled()) {
             reasons.unknown.add("the archive is not read yet");
         } else if (context.records().epoch().exists() || !control.tables().isEmpty()) {
-            judgeArchive(place, reasons);
+            checkArchive(location, reasons);
         }
         context.records().jobs().jobs().stream()
                 .filter(job -> !job.hasEnded())
@@ -88,7 +88,7 @@ final class ArchiveCheck {
                 first(reasons.problems), first(reasons.unknown), reasons.isReading);
     }
 
-    private static final class Reasons {
+    private static final class CheckFindings {
         final List<String> problems = new ArrayList<>();
         final List<String> unknown = new ArrayList<>();
         boolean isReading;
@@ -99,8 +99,8 @@ final class ArchiveCheck {
     }
 
     /** A bucket's prefix and its endpoint may be written with a last slash. */
-    private static String plain(String place) {
-        return (place + OldEpoch.AT).replace("/" + OldEpoch.AT, OldEpoch.AT);
+    private static String normalize(String location) {
+        return (location + OldEpoch.AT).replace("/" + OldEpoch.AT, OldEpoch.AT);
     }
 
     private void begin() {
@@ -111,29 +111,29 @@ final class ArchiveCheck {
         sinceMillis = context.wallMillis();
         settings.clear();
         control.check();
-        control.demands().wantAll();
+        control.uploadRequests().requestAll();
     }
 
     /** Any storage node can become the archiver, and then writes where its own setting says. */
-    private void compareNodes(String place, Reasons reasons) {
+    private void compareNodes(String location, CheckFindings reasons) {
         for (ClusterNode node : control.storageNodes()) {
-            ArchiveSettingsTold told = settings.get(node.node());
+            ArchiveSettingsReported reported = settings.get(node.node());
             String name = "node '" + node.name() + "'";
-            if (told == null) {
+            if (reported == null) {
                 context.send(Address.admin(node.node()), new AskArchiveSettings(callId));
                 reasons.unknown.add(name + " has not answered");
-            } else if (told.place().isEmpty()) {
+            } else if (reported.location().isEmpty()) {
                 reasons.problems.add(name + " has no archive");
-            } else if (!plain(told.place()).equals(plain(place))) {
-                reasons.problems.add(name + " archives in " + told.place());
-            } else if (!told.keyId().equals(port.keyId())) {
+            } else if (!normalize(reported.location()).equals(normalize(location))) {
+                reasons.problems.add(name + " archives in " + reported.location());
+            } else if (!reported.keyId().equals(port.keyId())) {
                 reasons.problems.add(
                         name + " and the archiver differ in the first key of archiveKeyFile");
             }
         }
     }
 
-    private void judgeArchive(String place, Reasons reasons) {
+    private void checkArchive(String location, CheckFindings reasons) {
         ArchiveStatus status = control.confirmed().orElse(null);
         List<String> errors =
                 Stream.concat(
@@ -148,8 +148,8 @@ final class ArchiveCheck {
             reasons.unknown.add("not all objects are read yet");
             reasons.isReading = errors.isEmpty();
         } else {
-            control.others().orders().forEach(order -> judgeEpoch(order, place, reasons));
-            judgeLosses(status, reasons);
+            control.others().orders().forEach(order -> checkEpoch(order, location, reasons));
+            checkLosses(status, reasons);
             status.findings().stream()
                     .filter(ArchiveStatus.Finding::isOpen)
                     .forEach(finding -> reasons.unknown.add(finding.detail()));
@@ -174,10 +174,10 @@ final class ArchiveCheck {
      * losses of its backups and tables. No loss is listed for a deleted table, so it also counts by
      * itself while such a table is promised to be restorable, unless an operator has given it up.
      */
-    private void judgeEpoch(EpochCheck.Order order, String place, Reasons reasons) {
+    private void checkEpoch(EpochCheck.Order order, String location, CheckFindings reasons) {
         EpochCheck check = control.others().history().checkOf(order.id());
         long promisedMillis = sinceMillis - TimeUnit.DAYS.toMillis(ArchivedTables.DAYS_MIN);
-        boolean mustBeWhole =
+        boolean mustBeIntact =
                 context.records().epoch().earlier().stream()
                         .anyMatch(earlier ->
                                 order.id().equals(new EpochCheck.Id("", earlier.epoch()))
@@ -185,16 +185,16 @@ final class ArchiveCheck {
                                         && earlier.damage().accepted().isEmpty());
         String epoch = "epoch %016x".formatted(order.id().epoch());
         switch (check.contents().orElse(null)) {
-            case EpochCheck.Found found when !found.where().place().equals(place) ->
+            case EpochCheck.Found found when !found.where().location().equals(location) ->
                     reasons.problems.add(
                             "%s is still needed: it has %s, with %s"
                                     .formatted(
-                                            found.where().place(),
+                                            found.where().location(),
                                             epoch,
                                             order.pins().isEmpty() ? "restore points" : "backups"));
-            case EpochCheck.Found found when mustBeWhole ->
+            case EpochCheck.Found found when mustBeIntact ->
                     found.losses().forEach(loss -> reasons.problems.add(describe(loss)));
-            case EpochCheck.Missing(String cause) when mustBeWhole ->
+            case EpochCheck.Missing(String cause) when mustBeIntact ->
                     reasons.problems.add(
                             epoch
                                     + " may have tables that were deleted in the last 24 hours: "
@@ -202,7 +202,7 @@ final class ArchiveCheck {
             case null, default -> {}
         }
         // An epoch with some damage may still have the restore points of other tables.
-        boolean mayHaveMoments =
+        boolean mayHaveRestorePoints =
                 !(check.contents().orElse(null) instanceof EpochCheck.Missing)
                         && context.records().epoch().earlier().stream()
                                 .anyMatch(earlier ->
@@ -210,35 +210,37 @@ final class ArchiveCheck {
                                                 && !earlier.damage().isAccepted(TableId.NONE)
                                                 && !control.others()
                                                         .history()
-                                                        .isShortStay(earlier));
-        if ((!check.isComplete() || !check.error().isEmpty()) && (mustBeWhole || mayHaveMoments)) {
+                                                        .isBriefMisconfiguration(earlier));
+        if ((!check.isComplete() || !check.error().isEmpty())
+                && (mustBeIntact || mayHaveRestorePoints)) {
             reasons.unknown.add(epoch + " is not read");
         }
     }
 
-    private void judgeLosses(ArchiveStatus status, Reasons reasons) {
+    private void checkLosses(ArchiveStatus status, CheckFindings reasons) {
         for (Backup backup : context.records().backups().all()) {
             String name =
                     "the backup '%s' of table '%s'".formatted(backup.name(), backup.table().name());
             if (backup.isCreating()) {
                 reasons.unknown.add(name + " is being created");
-            } else if (backup.state() instanceof Backup.Lost(var moment, String cause)
-                    && moment.isEmpty()) {
+            } else if (backup.state() instanceof Backup.Lost(var restorePoint, String cause)
+                    && restorePoint.isEmpty()) {
                 reasons.problems.add(name + " is lost: " + cause);
             } else if (!backup.isGone()) {
-                switch (verdicts.apply(backup.moment().orElseThrow())) {
-                    case Verdict.Whole _ -> {}
-                    case Verdict.Unchecked _ -> reasons.unknown.add(name + " is not read");
-                    case Verdict.Lost(String cause) ->
+                switch (verdicts.apply(backup.restorePoint().orElseThrow())) {
+                    case RestorePointVerdict.Intact _ -> {}
+                    case RestorePointVerdict.Unchecked _ ->
+                            reasons.unknown.add(name + " is not read");
+                    case RestorePointVerdict.Lost(String cause) ->
                             reasons.problems.add(name + " is lost: " + cause);
                 }
             }
         }
-        Stream.concat(control.others().losses(), status.moments().losses().stream())
+        Stream.concat(control.others().losses(), status.spans().losses().stream())
                 .forEach(loss -> reasons.problems.add(describe(loss)));
     }
 
-    private String describe(ArchivedMoments.Loss loss) {
+    private String describe(RestorableSpans.Loss loss) {
         return "restore points of %s are lost: %s".formatted(nameOf(loss.table()), loss.cause());
     }
 

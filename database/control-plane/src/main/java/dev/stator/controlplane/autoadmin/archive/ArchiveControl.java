@@ -16,7 +16,7 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Message.SpoolReported;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -39,40 +39,40 @@ import org.jspecify.annotations.Nullable;
  * and a new epoch begins.
  */
 final class ArchiveControl {
-    private static final int SCRUB_MARKS_MAX = 16_384;
+    private static final int SCRUB_WATERMARKS_MAX = 16_384;
 
     /** The archivist needs marks from after a confirmation, so a repeated call is no new one. */
     private static final long CONFIRMED_MILLIS = TimeUnit.MINUTES.toMillis(4);
 
     /** A wrong clock may show the time of a confirmation again, which must be forgotten by then. */
-    private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long CONFIRMATION_EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final AdminContext context;
     private final ArchivePort port;
     private final ArchivedTables tables;
     private final EpochClaim epoch;
     private final SpoolPoll poll;
-    private final Demands demands;
-    private final BaseOrders bases;
+    private final UploadRequests uploadRequests;
+    private final FullCopyOrders fullCopies;
     private final ArchiveEvents events;
     private final OtherEpochs others;
-    private final Protection protection;
+    private final ProtectedTablesUpdater protectedTables;
 
     /** The tables whose losses in the present epoch the archivist is to give up. */
     private final Set<TableId> accepted = new TreeSet<>();
 
     private @Nullable ArchiveAssignment assigned;
-    private long checkDemand;
+    private long checkRequest;
     private long confirmedMillis;
     private long confirmedNanos;
     private NewBackups newBackups = NewBackups.NONE;
-    private boolean hasNews;
+    private boolean hasUpdate;
     private boolean knowsTables;
 
     /**
      * Whether the check of the present epoch has met an outage, so that it could record no loss.
      */
-    private boolean isCheckHeldUp;
+    private boolean isCheckStalled;
 
     ArchiveControl(AdminContext context, ArchivePort port, long term) {
         this.context = context;
@@ -80,11 +80,11 @@ final class ArchiveControl {
         tables = new ArchivedTables(context.tables(), port.archivesAll());
         epoch = new EpochClaim(context, port);
         poll = new SpoolPoll(context, term);
-        demands = new Demands(context, poll, term);
-        bases = new BaseOrders(context, poll, term);
+        uploadRequests = new UploadRequests(context, poll, term);
+        fullCopies = new FullCopyOrders(context, poll, term);
         events = new ArchiveEvents(context);
-        others = new OtherEpochs(context, port.places(), epoch, poll, tables);
-        protection = new Protection(context);
+        others = new OtherEpochs(context, port.locations(), epoch, poll, tables);
+        protectedTables = new ProtectedTablesUpdater(context);
     }
 
     OtherEpochs others() {
@@ -93,7 +93,7 @@ final class ArchiveControl {
 
     /** Returns the lost moments of the present epoch. */
     List<Loss> losses() {
-        return confirmed().map(status -> status.moments().losses()).orElse(List.of());
+        return confirmed().map(status -> status.spans().losses()).orElse(List.of());
     }
 
     boolean hasLost(TableId table) {
@@ -107,20 +107,20 @@ final class ArchiveControl {
     }
 
     /** Adds the moments of earlier epochs to a table's window in the present one. */
-    Optional<Window> restorable(TableId table, Optional<Window> present) {
-        return others.history().window(table, present, others.promisedMicros(table));
+    Optional<Window> restorable(TableId table, Optional<Window> current) {
+        return others.history().window(table, current, others.promisedMicros(table));
     }
 
-    /** Returns whether the table may lose its items; see {@link ArchiveAdmin#hasMomentOf}. */
-    boolean hasMomentOf(TableId id) {
-        if (isCheckHeldUp()) {
+    /** Returns whether the table may lose its items; see {@link ArchiveAdmin#hasRestorePoint}. */
+    boolean hasRestorePoint(TableId id) {
+        if (isCheckStalled()) {
             return false;
         }
         Optional<ArchiveStatus> status = confirmed();
         if (status.isPresent()) {
-            return hasMomentOf(id, status.get());
+            return hasRestorePoint(id, status.get());
         }
-        return epoch.record().seen().place().equals(port.places().getFirst())
+        return epoch.record().seen().location().equals(port.locations().getFirst())
                 && context.tables()
                         .find(id)
                         .map(TableRecord::table)
@@ -129,21 +129,22 @@ final class ArchiveControl {
     }
 
     /** What was read of earlier epochs counts only while their stores answer. */
-    private boolean hasMomentOf(TableId id, ArchiveStatus status) {
-        Optional<Window> present = status.windowOf(id);
-        return isUseful(id, present)
+    private boolean hasRestorePoint(TableId id, ArchiveStatus status) {
+        Optional<Window> current = status.windowOf(id);
+        return isUseful(id, current)
                 || (others.awaited().allMatch(check -> check.error().isEmpty())
-                        && isUseful(id, restorable(id, present)));
+                        && isUseful(id, restorable(id, current)));
     }
 
     /** Moments from before a table was filled do not count, nor those of an earlier period. */
-    private boolean isUseful(TableId id, Optional<Window> moments) {
+    private boolean isUseful(TableId id, Optional<Window> restorable) {
         long sinceMillis =
                 context.tables()
                         .find(id)
                         .map(record -> usefulSinceMillis(record.table()))
                         .orElse(0L);
-        return moments.filter(window ->
+        return restorable
+                .filter(window ->
                         window.latestMicros() >= TimeUnit.MILLISECONDS.toMicros(sinceMillis))
                 .isPresent();
     }
@@ -164,12 +165,12 @@ final class ArchiveControl {
         return tables;
     }
 
-    BaseOrders bases() {
-        return bases;
+    FullCopyOrders fullCopies() {
+        return fullCopies;
     }
 
-    Demands demands() {
-        return demands;
+    UploadRequests uploadRequests() {
+        return uploadRequests;
     }
 
     Optional<Claim> claim() {
@@ -177,58 +178,60 @@ final class ArchiveControl {
     }
 
     void changed(TableRecord record) {
-        hasNews |= tables.changed(record);
-        protection.changed(record);
+        hasUpdate |= tables.changed(record);
+        protectedTables.changed(record);
     }
 
     void tick() {
         if (context.records().level() < FeatureLevel.ARCHIVE) {
             return;
         }
-        hasNews |= tables.askHolders();
+        hasUpdate |= tables.refreshPins();
         epoch.advance(!tables.isEmpty());
-        status().ifPresent(this::judge);
+        status().ifPresent(this::validateEpoch);
         Optional<ArchiveStatus> confirmed = confirmed();
-        demands.advance(confirmed);
-        others.tick(confirmed, checkDemand);
+        uploadRequests.advance(confirmed);
+        others.tick(confirmed, checkRequest);
         confirmed
                 .filter(_ -> !others.isReading(0))
-                .ifPresent(status -> protection.review(table -> hasMomentOf(table, status)));
+                .ifPresent(
+                        status -> protectedTables.review(table -> hasRestorePoint(table, status)));
         accepted.removeIf(table -> !hasLost(table));
-        confirmed.ifPresent(status -> hasNews |= bases.advance(status));
-        watchCheck();
-        if (context.nowNanos() - confirmedNanos >= FORGOTTEN_NANOS) {
+        confirmed.ifPresent(status -> hasUpdate |= fullCopies.advance(status));
+        trackCheck();
+        if (context.nowNanos() - confirmedNanos >= CONFIRMATION_EXPIRY_NANOS) {
             confirmedMillis = 0;
         }
         epoch.claim().ifPresent(this::assign);
         knowsTables |= port.archivesAll() || arePinsLoaded();
         if (knowsTables) { // Nodes drop the entries of a table that their orders leave out.
-            ask();
+            pollSpools();
         }
     }
 
     /** A tenure reads backups and exports after the tables, and they keep theirs archived. */
     private boolean arePinsLoaded() {
         return context.records().backups().isLoaded()
-                && (context.records().transfers().isLoaded() || !context.host().hasBuckets());
+                && (context.records().importExports().isLoaded() || !context.host().hasBuckets());
     }
 
     /** A check that an earlier tenure has left held up is made again. */
-    private void watchCheck() {
+    private void trackCheck() {
         if (!epoch.isSettled()) {
             return;
         }
-        if (checkDemand == 0 && isCheckHeldUp()) {
+        if (checkRequest == 0 && isCheckStalled()) {
             check();
         }
-        isCheckHeldUp = isCheckingPresentEpoch() && (isCheckHeldUp() || outage().isPresent());
-        protection.noteCheck(isCheckHeldUp);
+        isCheckStalled = isCheckingPresentEpoch() && (isCheckStalled() || outage().isPresent());
+        protectedTables.recordCheck(isCheckStalled);
     }
 
     /** Returns what the archivist has told of the present claim. */
     private Optional<ArchiveStatus> status() {
         return epoch.claim()
-                .flatMap(claim -> port.status().filter(told -> told.token() == claim.token()));
+                .flatMap(claim ->
+                        port.status().filter(reported -> reported.token() == claim.token()));
     }
 
     private Optional<ArchiveStatus> open() {
@@ -240,43 +243,43 @@ final class ArchiveControl {
         return epoch.claim().filter(Claim::isConfirmed).flatMap(_ -> open());
     }
 
-    private void judge(ArchiveStatus status) {
+    private void validateEpoch(ArchiveStatus status) {
         if (status.state() == ArchiveStatus.State.FOREIGN) {
             leave(status.lastError(), false);
             return;
         }
-        if (isOldCopy(status)) {
+        if (isStaleCopy(status)) {
             leave("the object store has only an old copy of it", true);
             return;
         }
         if (status.manifest().number() > 0) {
-            epoch.noteManifest();
+            epoch.recordManifest();
         } else if (status.state() == ArchiveStatus.State.OPEN && epoch.record().hasManifest()) {
             leave("it is not in the place that 'archive' now names", true);
             return;
         }
-        events.see(status);
+        events.observe(status);
         if (status.state() == ArchiveStatus.State.OPEN
                 && confirmed().isEmpty()
                 && (status.manifest().number() == 0 || haveAllAnswered(status))) {
             epoch.confirm();
-            hasNews = true;
+            hasUpdate = true;
         }
     }
 
     private boolean haveAllAnswered(ArchiveStatus status) {
-        List<NodeId> present = poll.presentNodes();
-        return !present.isEmpty()
-                && present.stream()
+        List<NodeId> reachable = poll.reachableNodes();
+        return !reachable.isEmpty()
+                && reachable.stream()
                         .allMatch(node ->
                                 poll.answerOf(node)
-                                        .flatMap(SpoolPoll.Answer::statusBefore)
+                                        .flatMap(SpoolPoll.SpoolAnswer::statusBefore)
                                         .filter(before -> before.token() == status.token())
                                         .isPresent());
     }
 
     /** Going on from it would make two epochs of one name, and delete the later objects. */
-    private boolean isOldCopy(ArchiveStatus status) {
+    private boolean isStaleCopy(ArchiveStatus status) {
 
         return status.manifest().number() > 0
                 && status.manifest().number() < epoch.record().seen().manifest();
@@ -284,23 +287,23 @@ final class ArchiveControl {
 
     private void leave(String cause, boolean isMissing) {
         epoch.leave(cause, isMissing);
-        bases.clear();
+        fullCopies.clear();
     }
 
     private void assign(Claim claim) {
-        hasNews |= tables.askHolders();
+        hasUpdate |= tables.refreshPins();
         ArchiveAssignment assignment =
                 new ArchiveAssignment(
                         claim,
-                        poll.vouched(),
+                        poll.confirmedUploads(),
                         tables.all(),
                         tables.pins(),
                         poll.contradictions(),
-                        checkDemand,
+                        checkRequest,
                         context.records().level(),
                         List.copyOf(accepted),
                         others.needs(),
-                        demands.awaited(),
+                        uploadRequests.awaited(),
                         confirmedMillis,
                         newBackups);
         if (!assignment.equals(assigned)) {
@@ -309,81 +312,85 @@ final class ArchiveControl {
         }
     }
 
-    private void ask() {
+    private void pollSpools() {
         long confirmedEpoch = confirmed().map(ArchiveStatus::epoch).orElse(0L);
         Optional<ArchiveStatus> open = open();
-        boolean hurries =
-                hasNews || demands.isUnderWay() || (open.isPresent() && confirmedEpoch == 0);
-        hasNews = false;
+        boolean isUrgent =
+                hasUpdate
+                        || uploadRequests.isInProgress()
+                        || (open.isPresent() && confirmedEpoch == 0);
+        hasUpdate = false;
         poll.ask(
-                hurries,
+                isUrgent,
                 open,
                 node ->
                         new ArchiveOrders(
                                 confirmedEpoch,
                                 port.archivesAll(),
                                 tables.ids(context.records().level()),
-                                bases.of(node.node()),
-                                demands.demand(),
+                                fullCopies.of(node.node()),
+                                uploadRequests.requestId(),
                                 detailFor(node)));
     }
 
     private Optional<ArchiveOrders.Detail> detailFor(ClusterNode node) {
         return context.records().level() < FeatureLevel.HELD_COPIES || tables.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ArchiveOrders.Detail(foldedFor(node), demands.ordered()));
+                : Optional.of(
+                        new ArchiveOrders.Detail(compactedFor(node), uploadRequests.ordered()));
     }
 
     /** A node that leaves takes its disk along, so it holds nothing back. */
-    private Optional<ArchiveOrders.Folded> foldedFor(ClusterNode node) {
-        if (node.leaves()) {
+    private Optional<ArchiveOrders.CompactedLogs> compactedFor(ClusterNode node) {
+        if (node.isDraining()) {
             return Optional.empty();
         }
-        Map<GroupId, Long> reached =
-                confirmed().map(status -> status.moments().reachedLsns()).orElse(Map.of());
-        List<ArchiveOrders.Reached> groups = new ArrayList<>();
+        Map<GroupId, Long> compactedLsns =
+                confirmed().map(status -> status.spans().compactedLsns()).orElse(Map.of());
+        List<ArchiveOrders.CompactedLsn> groups = new ArrayList<>();
         for (GroupId group :
                 poll.answerOf(node.node())
-                        .map(told -> told.report().heldGroups())
+                        .map(reported -> reported.report().heldGroups())
                         .orElse(List.of())) {
-            Long lsn = reached.get(group);
+            Long lsn = compactedLsns.get(group);
             if (lsn != null || tables.isNeverArchived(group)) {
-                groups.add(new ArchiveOrders.Reached(group, lsn != null ? lsn : Long.MAX_VALUE));
+                groups.add(
+                        new ArchiveOrders.CompactedLsn(group, lsn != null ? lsn : Long.MAX_VALUE));
             }
         }
-        return Optional.of(new ArchiveOrders.Folded(groups));
+        return Optional.of(new ArchiveOrders.CompactedLogs(groups));
     }
 
-    void reported(NodeId node, SpoolReported told) {
+    void reported(NodeId node, SpoolReported reported) {
         long wantedBefore =
                 poll.answerOf(node)
-                        .map(known -> known.report().doubts().uploadsWanted())
+                        .map(known -> known.report().scrubRequests().uploadsWanted())
                         .orElse(0L);
-        Optional<SpoolPoll.Answer> answer = poll.told(node, told);
+        Optional<SpoolPoll.SpoolAnswer> answer = poll.onResponse(node, reported);
         if (answer.isEmpty()) {
             return;
         }
-        events.see(node, told.report().spool());
-        long wanted = told.report().doubts().uploadsWanted();
+        events.observe(node, reported.report().spool());
+        long wanted = reported.report().scrubRequests().uploadsWanted();
         if (wanted != 0 && wanted != wantedBefore) {
             serveScrub();
         }
-        epoch.claim().ifPresent(claim -> take(node, answer.get(), claim));
+        epoch.claim().ifPresent(claim -> checkReport(node, answer.get(), claim));
     }
 
     /**
      * A scrub names no table. In a large archive it gets uploads at once, and marks in their turn.
      */
     private void serveScrub() {
-        if (confirmed().map(status -> status.moments().reachedLsns().size()).orElse(0)
-                <= SCRUB_MARKS_MAX) {
-            demands.wantAll();
+        if (confirmed().map(status -> status.spans().compactedLsns().size()).orElse(0)
+                <= SCRUB_WATERMARKS_MAX) {
+            uploadRequests.requestAll();
         } else {
-            demands.want(TableId.NONE);
+            uploadRequests.request(TableId.NONE);
         }
     }
 
-    private void take(NodeId node, SpoolPoll.Answer answer, Claim claim) {
+    private void checkReport(NodeId node, SpoolPoll.SpoolAnswer answer, Claim claim) {
         boolean isBehind =
                 answer.statusBefore()
                         .filter(before -> before.token() == claim.token())
@@ -404,7 +411,7 @@ final class ArchiveControl {
     Optional<String> outage() {
         return Stream.concat(
                         status().map(ArchiveStatus::lastError).stream(),
-                        poll.presentNodes().stream()
+                        poll.reachableNodes().stream()
                                 .flatMap(node -> reportOf(node).stream())
                                 .map(report -> report.spool().lastError()))
                 .filter(error -> !error.isEmpty())
@@ -412,8 +419,8 @@ final class ArchiveControl {
     }
 
     /** Returns whether nobody waits for the archive, and the epoch is settled. */
-    boolean isQuiet() {
-        return tables.isEmpty() || (confirmed().isPresent() && demands.isQuiet());
+    boolean isIdle() {
+        return tables.isEmpty() || (confirmed().isPresent() && uploadRequests.isIdle());
     }
 
     /** Tells the archivist that the clocks are right now, and asks for the marks that it needs. */
@@ -423,28 +430,29 @@ final class ArchiveControl {
             confirmedMillis = context.wallMillis();
             confirmedNanos = context.nowNanos();
         }
-        demands.wantAll();
+        uploadRequests.requestAll();
     }
 
     /** Asks the archivist to read all objects now. */
     void check() {
-        checkDemand = context.newCallId();
+        checkRequest = context.newCallId();
     }
 
     /** Returns whether objects remain to be read for the last {@link #check}. */
     boolean isChecking() {
         return isCheckingPresentEpoch()
-                || (checkDemand != 0
-                        && others.awaited().anyMatch(check -> check.demandServed() != checkDemand));
+                || (checkRequest != 0
+                        && others.awaited()
+                                .anyMatch(check -> check.servedRequest() != checkRequest));
     }
 
     private boolean isCheckingPresentEpoch() {
-        long served = status().map(told -> told.check().demandServed()).orElse(0L);
-        return checkDemand != 0 && epoch.record().exists() && served != checkDemand;
+        long served = status().map(reported -> reported.check().servedRequest()).orElse(0L);
+        return checkRequest != 0 && epoch.record().exists() && served != checkRequest;
     }
 
-    boolean isCheckHeldUp() {
-        return isCheckHeldUp || context.records().protectedTables().isCheckHeldUp();
+    boolean isCheckStalled() {
+        return isCheckStalled || context.records().protectedTables().isCheckStalled();
     }
 
     /** Returns whether the records of the epoch and of the backups are read. */
@@ -459,16 +467,16 @@ final class ArchiveControl {
     /** A demand names the tables of all earlier ones, unless these are served. */
     long checkForBackup(TableId table) {
         Set<TableId> wanted = new TreeSet<>(Set.of(table));
-        if (confirmed().map(status -> status.moments().backupsChecked()).orElse(0L)
-                < newBackups.demand()) {
+        if (confirmed().map(status -> status.spans().backupsChecked()).orElse(0L)
+                < newBackups.request()) {
             wanted.addAll(newBackups.tables());
         }
-        newBackups = new NewBackups(newBackups.demand() + 1, wanted);
-        return newBackups.demand();
+        newBackups = new NewBackups(newBackups.request() + 1, wanted);
+        return newBackups.request();
     }
 
     /** Returns whether a node that is not away has entries that are not folded yet. */
-    boolean hasUnfolded(NodeId node) {
+    boolean hasUncompacted(NodeId node) {
         Optional<ArchiveStatus> status = confirmed();
         return reportOf(node)
                 .filter(report ->
@@ -477,7 +485,7 @@ final class ArchiveControl {
                                 || (status.isPresent()
                                         && !status.get()
                                                 .manifest()
-                                                .hasFolded(node, report.uploads())))
+                                                .hasCompacted(node, report.uploads())))
                 .isPresent();
     }
 
@@ -486,20 +494,20 @@ final class ArchiveControl {
         return Stream.concat(
                         reportOf(node).map(report -> report.spool().lastError()).stream(),
                         status().map(ArchiveStatus::lastError).stream())
-                .filter(error -> !error.isEmpty() && hasUnfolded(node))
+                .filter(error -> !error.isEmpty() && hasUncompacted(node))
                 .findFirst();
     }
 
     private Optional<ArchiveReport> reportOf(NodeId node) {
         return poll.answerOf(node)
-                .filter(_ -> !context.failures().isAway(node))
-                .map(SpoolPoll.Answer::report);
+                .filter(_ -> !context.failures().isDown(node))
+                .map(SpoolPoll.SpoolAnswer::report);
     }
 
     void end() {
         others.end();
         if (assigned != null) {
-            port.dismiss();
+            port.stopArchiver();
         }
     }
 
@@ -521,7 +529,7 @@ final class ArchiveControl {
                 context.records().level() >= FeatureLevel.LARGE_ARCHIVES && rest.size() > tablesMax;
         List<ArchiveAssignment.Table> page = hasMore ? rest.subList(0, tablesMax) : rest;
         return new ArchiveListing(
-                port.location(),
+                port.displayLocation(),
                 context.wallMillis(),
                 Optional.of(
                                 new ArchiveListing.Epoch(
@@ -566,8 +574,8 @@ final class ArchiveControl {
                 described.map(TableDescriptor::accountId).orElse(""),
                 described.map(TableDescriptor::name).orElse(""),
                 table.retentionMillis(),
-                status.flatMap(told -> told.windowOf(table.id()))
-                        .flatMap(present -> restorable(table.id(), Optional.of(present)))
+                status.flatMap(reported -> reported.windowOf(table.id()))
+                        .flatMap(current -> restorable(table.id(), Optional.of(current)))
                         .filter(known ->
                                 described.filter(TableDescriptor::isBeingFilled).isEmpty()
                                         && known.latestMicros()

@@ -14,40 +14,40 @@ import org.jspecify.annotations.Nullable;
 /** Tells the journal of the archive's findings, and of troubles that last. */
 final class ArchiveEvents {
     /** An error becomes an event once it has lasted this long. */
-    static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(30);
+    static final long LOG_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** How many findings of one status are told one by one; the others are only counted. */
-    private static final int FINDINGS_TOLD_MAX = 5;
+    private static final int FINDINGS_LOGGED_MAX = 5;
 
     /** The errors of the archivist or of one node's uploads. */
-    private final class Trouble {
+    private final class ErrorState {
         private long sinceNanos;
         private boolean isFailing;
-        private boolean isTold;
-        private boolean isLossTold;
+        private boolean isLogged;
+        private boolean isLossLogged;
         private long lostBytes = -1;
 
-        void see(String error, String subject) {
+        void observe(String error, String subject) {
             if (error.isEmpty()) {
-                if (isTold) {
-                    context.journal().note(subject + " works again");
+                if (isLogged) {
+                    context.eventLog().log(subject + " works again");
                 }
                 isFailing = false;
-                isTold = false;
-                isLossTold = false;
+                isLogged = false;
+                isLossLogged = false;
             } else if (!isFailing) {
                 isFailing = true;
                 sinceNanos = context.nowNanos();
-            } else if (!isTold && context.nowNanos() - sinceNanos >= LASTING_NANOS) {
-                isTold = true;
-                context.journal().note(subject + " fails: " + error);
+            } else if (!isLogged && context.nowNanos() - sinceNanos >= LOG_AFTER_NANOS) {
+                isLogged = true;
+                context.eventLog().log(subject + " fails: " + error);
             }
         }
     }
 
     private final AdminContext context;
-    private final Trouble archivist = new Trouble();
-    private final Map<NodeId, Trouble> spools = new TreeMap<>();
+    private final ErrorState archiver = new ErrorState();
+    private final Map<NodeId, ErrorState> spools = new TreeMap<>();
 
     /** Null until the epoch is open: the findings that it opens with were told by others. */
     private @Nullable List<Finding> known;
@@ -56,8 +56,8 @@ final class ArchiveEvents {
         this.context = context;
     }
 
-    void see(ArchiveStatus status) {
-        archivist.see(status.lastError(), "the archiver");
+    void observe(ArchiveStatus status) {
+        archiver.observe(status.lastError(), "the archiver");
         if (status.state() != ArchiveStatus.State.OPEN) {
             return;
         }
@@ -66,16 +66,16 @@ final class ArchiveEvents {
         if (before == null || before.equals(known)) {
             return;
         }
-        List<Finding> news =
+        List<Finding> added =
                 known.stream()
                         .filter(finding -> before.stream().noneMatch(old -> isSame(old, finding)))
                         .toList();
-        news.stream().limit(FINDINGS_TOLD_MAX).forEach(this::tell);
-        if (news.size() > FINDINGS_TOLD_MAX) {
-            context.journal()
-                    .note(
+        added.stream().limit(FINDINGS_LOGGED_MAX).forEach(this::log);
+        if (added.size() > FINDINGS_LOGGED_MAX) {
+            context.eventLog()
+                    .log(
                             "the archive has %d more findings, which 'stator admin archive' lists"
-                                    .formatted(news.size() - FINDINGS_TOLD_MAX));
+                                    .formatted(added.size() - FINDINGS_LOGGED_MAX));
         }
     }
 
@@ -85,26 +85,26 @@ final class ArchiveEvents {
                 && one.detail().equals(other.detail());
     }
 
-    private void tell(Finding finding) {
+    private void log(Finding finding) {
         String where = finding.group().map(group -> " in partition " + group.value()).orElse("");
-        context.journal()
-                .note("the archive has a finding%s: %s".formatted(where, finding.detail()));
+        context.eventLog()
+                .log("the archive has a finding%s: %s".formatted(where, finding.detail()));
     }
 
-    void see(NodeId node, ArchiveReport.Spool spool) {
-        Trouble trouble = spools.computeIfAbsent(node, _ -> new Trouble());
+    void observe(NodeId node, ArchiveReport.Spool spool) {
+        ErrorState errors = spools.computeIfAbsent(node, _ -> new ErrorState());
         String name = context.name(node);
-        boolean hasLost = trouble.lostBytes >= 0 && spool.lostBytes() > trouble.lostBytes;
-        trouble.lostBytes = spool.lostBytes();
-        if (hasLost && !trouble.isLossTold) {
-            context.journal()
-                    .note(
+        boolean hasLost = errors.lostBytes >= 0 && spool.lostBytes() > errors.lostBytes;
+        errors.lostBytes = spool.lostBytes();
+        if (hasLost && !errors.isLossLogged) {
+            context.eventLog()
+                    .log(
                             "the upload queue of node '%s' is full, and drops changes"
                                     .formatted(name));
-            trouble.isLossTold = true;
+            errors.isLossLogged = true;
         }
         if (!hasLost || !spool.lastError().isEmpty()) {
-            trouble.see(spool.lastError(), "the upload of node '%s'".formatted(name));
+            errors.observe(spool.lastError(), "the upload of node '%s'".formatted(name));
         }
     }
 }

@@ -50,12 +50,12 @@ final class ArchivedTables {
     /** The moments that running restores read, by their targets. */
     private final NavigableMap<TableId, Pin> pins = new TreeMap<>();
 
-    private final List<Supplier<List<Pin>>> holders = new ArrayList<>();
+    private final List<Supplier<List<Pin>>> pinSources = new ArrayList<>();
 
     /** The moments that the holders have last named. */
-    private List<List<Pin>> held = List.of();
+    private List<List<Pin>> sourcePins = List.of();
 
-    private Set<TableId> heldTables = Set.of();
+    private Set<TableId> pinnedTables = Set.of();
     private @Nullable List<Pin> allPins;
 
     private @Nullable List<TableId> ids;
@@ -80,24 +80,24 @@ final class ArchivedTables {
         return follow(record);
     }
 
-    void pinBy(Supplier<List<Pin>> holder) {
-        holders.add(holder);
+    void addPinSource(Supplier<List<Pin>> source) {
+        pinSources.add(source);
     }
 
     /** Returns whether a table has begun to be archived. */
-    boolean askHolders() {
-        List<List<Pin>> named = holders.stream().map(Supplier::get).toList();
-        if (named.equals(held)) {
+    boolean refreshPins() {
+        List<List<Pin>> named = pinSources.stream().map(Supplier::get).toList();
+        if (named.equals(sourcePins)) {
             return false;
         }
-        Set<TableId> concerned = new TreeSet<>(heldTables);
-        held = named;
-        heldTables =
+        Set<TableId> concerned = new TreeSet<>(pinnedTables);
+        sourcePins = named;
+        pinnedTables =
                 named.stream()
                         .flatMap(List::stream)
                         .map(Pin::table)
                         .collect(Collectors.toCollection(TreeSet::new));
-        concerned.addAll(heldTables);
+        concerned.addAll(pinnedTables);
         ids = null;
         allPins = null;
         boolean hasBegun = false;
@@ -144,7 +144,7 @@ final class ArchivedTables {
     }
 
     private boolean isPinned(TableId table) {
-        return heldTables.contains(table)
+        return pinnedTables.contains(table)
                 || pins.values().stream().anyMatch(pin -> pin.table().equals(table));
     }
 
@@ -155,7 +155,7 @@ final class ArchivedTables {
 
     /** The system group stays archived for the records of the backups of deleted tables. */
     boolean isEmpty() {
-        return !archivesAll && all.size() == 1 && heldTables.isEmpty();
+        return !archivesAll && all.size() == 1 && pinnedTables.isEmpty();
     }
 
     boolean contains(TableId table) {
@@ -189,7 +189,7 @@ final class ArchivedTables {
     List<Pin> pins() {
         if (allPins == null) {
             List<Pin> joined = new ArrayList<>(pins.values());
-            held.forEach(joined::addAll);
+            sourcePins.forEach(joined::addAll);
             allPins = List.copyOf(joined);
         }
         return allPins;

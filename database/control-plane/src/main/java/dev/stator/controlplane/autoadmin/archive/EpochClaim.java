@@ -31,7 +31,7 @@ final class EpochClaim {
     /** The record remembers so many earlier epochs. */
     static final int EARLIER_MAX = 64;
 
-    private enum Phase {
+    private enum ClaimPhase {
         UNREAD,
         BUSY,
         UNCLAIMED,
@@ -41,8 +41,8 @@ final class EpochClaim {
 
     private final AdminContext context;
     private final ArchivePort port;
-    private Phase phase = Phase.UNREAD;
-    private boolean isNoting;
+    private ClaimPhase phase = ClaimPhase.UNREAD;
+    private boolean isWriting;
 
     /** The epochs that were left before the feature level allowed to record them. */
     private final List<EarlierEpoch> unrecorded = new ArrayList<>();
@@ -57,20 +57,20 @@ final class EpochClaim {
      *     regardless, because its old data must still expire
      */
     void advance(boolean isNeeded) {
-        if (phase == Phase.UNREAD) {
-            phase = Phase.BUSY;
-            context.tasks().submit(() -> context.records().loadEpoch(this::read));
-        } else if (phase == Phase.UNCLAIMED && isNeeded) {
+        if (phase == ClaimPhase.UNREAD) {
+            phase = ClaimPhase.BUSY;
+            context.changeQueue().submit(() -> context.records().loadEpoch(this::read));
+        } else if (phase == ClaimPhase.UNCLAIMED && isNeeded) {
             commit(this::continued);
         }
     }
 
     private void read() {
-        phase = Phase.UNCLAIMED;
+        phase = ClaimPhase.UNCLAIMED;
         if (record().exists()) {
             commit(this::continued);
         }
-        context.tasks().finished();
+        context.changeQueue().finished();
     }
 
     private EpochRecord continued(EpochRecord before) {
@@ -108,8 +108,8 @@ final class EpochClaim {
     }
 
     /** Changes what the record says of the history. It needs {@link #recordsHistory}. */
-    void note(UnaryOperator<EpochRecord> change, Runnable then) {
-        context.tasks().submit(() -> write(before -> change.apply(before).next(), then));
+    void updateHistory(UnaryOperator<EpochRecord> change, Runnable then) {
+        context.changeQueue().submit(() -> write(before -> change.apply(before).next(), then));
     }
 
     /** Adds the epochs that were left and the place of a new one. */
@@ -128,27 +128,27 @@ final class EpochClaim {
                                     .thenComparingLong(
                                             each -> each.leftMillis() - each.sinceMillis()));
             earlier.remove(least);
-            context.journal()
-                    .note(
+            context.eventLog()
+                    .log(
                             "the archive has more than %d earlier epochs, and epoch %016x leaves the recovery windows"
                                     .formatted(EARLIER_MAX, least.epoch()));
         }
         return next.with(
-                next.tokens().size() == 1 && next.seen().place().isEmpty()
-                        ? new EarlierEpoch.Seen(port.places().getFirst(), 0, 0, 0)
+                next.tokens().size() == 1 && next.seen().location().isEmpty()
+                        ? new EarlierEpoch.LastSeen(port.locations().getFirst(), 0, 0, 0)
                         : next.seen(),
                 earlier);
     }
 
     private boolean hasBackups(EarlierEpoch earlier) {
         return context.records().backups().all().stream()
-                .flatMap(backup -> backup.moment().stream())
-                .anyMatch(moment -> moment.epoch() == earlier.epoch());
+                .flatMap(backup -> backup.restorePoint().stream())
+                .anyMatch(restorePoint -> restorePoint.epoch() == earlier.epoch());
     }
 
     /** Returns whether the record is read, and no token is being committed. */
     boolean isSettled() {
-        return phase != Phase.UNREAD && phase != Phase.BUSY;
+        return phase != ClaimPhase.UNREAD && phase != ClaimPhase.BUSY;
     }
 
     private long newToken() {
@@ -159,16 +159,17 @@ final class EpochClaim {
      * Records that the claimed epoch has a manifest. Tasks run in order, so this precedes any
      * leaving.
      */
-    void noteManifest() {
-        if (!record().hasManifest() && !isNoting) {
-            isNoting = true;
-            context.tasks().submit(() -> write(EpochRecord::withManifest, () -> isNoting = false));
+    void recordManifest() {
+        if (!record().hasManifest() && !isWriting) {
+            isWriting = true;
+            context.changeQueue()
+                    .submit(() -> write(EpochRecord::withManifest, () -> isWriting = false));
         }
     }
 
     private void commit(UnaryOperator<EpochRecord> change) {
-        phase = Phase.BUSY;
-        context.tasks().submit(() -> write(change, () -> phase = Phase.CLAIMED));
+        phase = ClaimPhase.BUSY;
+        context.changeQueue().submit(() -> write(change, () -> phase = ClaimPhase.CLAIMED));
     }
 
     private void write(UnaryOperator<EpochRecord> change, Runnable written) {
@@ -189,26 +190,26 @@ final class EpochClaim {
                             }
                             written.run();
                             if (before.exists() && after.epoch() != before.epoch()) {
-                                noteLeft(before, after);
+                                logLeft(before, after);
                             }
-                            context.tasks().finished();
+                            context.changeQueue().finished();
                         });
     }
 
-    private void noteLeft(EpochRecord before, EpochRecord after) {
-        context.journal()
-                .note(
+    private void logLeft(EpochRecord before, EpochRecord after) {
+        context.eventLog()
+                .log(
                         "the archive begins epoch %016x in %s; epoch %016x is left as it is: %s"
                                 .formatted(
                                         after.epoch(),
-                                        port.location(),
+                                        port.displayLocation(),
                                         before.epoch(),
                                         after.cause()));
     }
 
     void confirm() {
-        if (phase == Phase.CLAIMED) {
-            phase = Phase.CONFIRMED;
+        if (phase == ClaimPhase.CLAIMED) {
+            phase = ClaimPhase.CONFIRMED;
         }
     }
 
@@ -219,7 +220,7 @@ final class EpochClaim {
 
     /** Returns the claim while its token is committed. */
     Optional<Claim> claim() {
-        if (phase != Phase.CLAIMED && phase != Phase.CONFIRMED) {
+        if (phase != ClaimPhase.CLAIMED && phase != ClaimPhase.CONFIRMED) {
             return Optional.empty();
         }
         EpochRecord record = record();
@@ -228,7 +229,7 @@ final class EpochClaim {
                         record.epoch(),
                         record.tokens().getLast(),
                         record.tokens(),
-                        phase == Phase.CONFIRMED,
+                        phase == ClaimPhase.CONFIRMED,
                         record.earlier().reversed().stream()
                                 .mapToLong(earlier -> earlier.seen().retentionMillis())
                                 .filter(millis -> millis > 0)

@@ -6,7 +6,7 @@ import dev.stator.controlplane.autoadmin.context.EpochCheck.Found;
 import dev.stator.controlplane.autoadmin.records.BackupRecords;
 import dev.stator.controlplane.autoadmin.records.EarlierEpoch;
 import dev.stator.controlplane.autoadmin.records.EarlierEpoch.Damage;
-import dev.stator.controlplane.autoadmin.records.EarlierEpoch.Seen;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch.LastSeen;
 import dev.stator.controlplane.autoadmin.records.EpochRecord;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
@@ -14,9 +14,9 @@ import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.NodeId;
 import java.time.Instant;
 import java.util.Comparator;
@@ -51,17 +51,17 @@ final class OtherEpochs {
     /** A former place that fails for so long, while the present one works, counts as missing. */
     private static final long OUTAGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
-    private record Sorted(Found found, List<Window> byLatest) {}
+    private record SortedWindows(Found found, List<Window> byLatest) {}
 
     private final AdminContext context;
-    private final List<String> places;
+    private final List<String> locations;
     private final EpochClaim claim;
     private final SpoolPoll poll;
     private final ArchivedTables tables;
     private final Map<Long, Long> failsSinceNanos = new TreeMap<>();
-    private final Map<Long, Sorted> sorted = new TreeMap<>();
+    private final Map<Long, SortedWindows> sorted = new TreeMap<>();
     private List<EpochCheck.Order> orders = List.of();
-    private List<ArchiveAssignment.Need> needs = List.of();
+    private List<ArchiveAssignment.EpochNeed> needs = List.of();
     private Map<EpochCheck.Id, EpochCheck> checks = Map.of();
     private Map<Long, List<Loss>> losses = Map.of();
     private long orderedVersion = -1;
@@ -69,19 +69,19 @@ final class OtherEpochs {
     private long reviewedNanos;
     private long retentionMillis;
     private boolean isReviewed;
-    private boolean isNoting;
+    private boolean isWriting;
     private long progressNanos;
     private long allowedNanos;
     private Optional<ArchiveStatus> recorded = Optional.empty();
 
     OtherEpochs(
             AdminContext context,
-            List<String> places,
+            List<String> locations,
             EpochClaim claim,
             SpoolPoll poll,
             ArchivedTables tables) {
         this.context = context;
-        this.places = places;
+        this.locations = locations;
         this.claim = claim;
         this.poll = poll;
         this.tables = tables;
@@ -90,18 +90,19 @@ final class OtherEpochs {
     }
 
     EpochHistory history() {
-        return new EpochHistory(claim.record(), places, checks);
+        return new EpochHistory(claim.record(), locations, checks);
     }
 
     /**
      * @param status of the present epoch, once that is confirmed
      */
-    void tick(Optional<ArchiveStatus> status, long demand) {
+    void tick(Optional<ArchiveStatus> status, long checkRequest) {
         if (!claim.isSettled()) {
             return;
         }
-        status.ifPresent(told ->
-                retentionMillis = TimeUnit.MICROSECONDS.toMillis(told.moments().retentionMicros()));
+        status.ifPresent(reported ->
+                retentionMillis =
+                        TimeUnit.MICROSECONDS.toMillis(reported.spans().retentionMicros()));
         if (context.nowNanos() - reviewedNanos >= REVIEW_NANOS) {
             reviewedNanos = context.nowNanos();
             orderedVersion = -1;
@@ -109,9 +110,11 @@ final class OtherEpochs {
         order();
         Map<EpochCheck.Id, EpochCheck> before = checks;
         checks = new LinkedHashMap<>();
-        context.host().oldArchives().ifPresent(port -> checks.putAll(port.check(orders, demand)));
-        boolean works = status.filter(told -> told.lastError().isEmpty()).isPresent();
-        claim.record().earlier().forEach(earlier -> limitOutage(earlier, works));
+        context.host()
+                .oldArchives()
+                .ifPresent(port -> checks.putAll(port.check(orders, checkRequest)));
+        boolean isStoreUp = status.filter(reported -> reported.lastError().isEmpty()).isPresent();
+        claim.record().earlier().forEach(earlier -> limitOutage(earlier, isStoreUp));
         isReviewed &= checks.equals(before);
         if (status.isPresent() && !isReviewed) {
             review(status.get());
@@ -120,10 +123,12 @@ final class OtherEpochs {
     }
 
     /** Otherwise nobody could accept that a former store is gone. */
-    private void limitOutage(EarlierEpoch earlier, boolean presentWorks) {
+    private void limitOutage(EarlierEpoch earlier, boolean isStoreUp) {
         EpochCheck check = history().checkOf(earlier);
         long nowNanos = context.nowNanos();
-        if (!presentWorks || check.error().isEmpty() || places.contains(earlier.seen().place())) {
+        if (!isStoreUp
+                || check.error().isEmpty()
+                || locations.contains(earlier.seen().location())) {
             failsSinceNanos.remove(earlier.epoch());
         } else if (nowNanos - failsSinceNanos.computeIfAbsent(earlier.epoch(), _ -> nowNanos)
                 >= OUTAGE_NANOS_MAX) {
@@ -151,7 +156,7 @@ final class OtherEpochs {
                 history()
                         .orders(
                                 backups.all().stream()
-                                        .flatMap(backup -> backup.moment().stream())
+                                        .flatMap(backup -> backup.restorePoint().stream())
                                         .toList(),
                                 nowMillis());
         Map<Long, Long> until = new TreeMap<>();
@@ -166,7 +171,7 @@ final class OtherEpochs {
         needs =
                 pins.entrySet().stream()
                         .map(each ->
-                                new ArchiveAssignment.Need(
+                                new ArchiveAssignment.EpochNeed(
                                         each.getKey(),
                                         until.getOrDefault(each.getKey(), 0L),
                                         each.getValue()))
@@ -179,7 +184,7 @@ final class OtherEpochs {
         return orders;
     }
 
-    List<ArchiveAssignment.Need> needs() {
+    List<ArchiveAssignment.EpochNeed> needs() {
         order();
         return needs;
     }
@@ -204,58 +209,58 @@ final class OtherEpochs {
                                             .stream())
                             .toList());
         }
-        if (isNoting || !claim.recordsHistory()) {
+        if (isWriting || !claim.recordsHistory()) {
             return;
         }
-        Seen seen = progress(status).orElse(record.seen());
-        List<Loss> lost = Stream.concat(losses(), status.moments().losses().stream()).toList();
+        LastSeen seen = progress(status).orElse(record.seen());
+        List<Loss> lost = Stream.concat(losses(), status.spans().losses().stream()).toList();
         if (!seen.equals(record.seen())
                 || !record.withLost(lost).equals(record)
                 || !checked().equals(record.earlier())) {
-            isNoting = true;
-            claim.note(
+            isWriting = true;
+            claim.updateHistory(
                     before ->
                             before.withLost(lost)
                                     .with(
                                             before.epoch() == status.epoch() ? seen : before.seen(),
                                             checked()),
                     () -> {
-                        isNoting = false;
-                        tellMistakes(history);
+                        isWriting = false;
+                        logHarmlessLosses(history);
                     });
         }
     }
 
-    private void tellMistakes(EpochHistory before) {
+    private void logHarmlessLosses(EpochHistory before) {
         for (EarlierEpoch earlier : before.record().earlier()) {
-            if (before.wasMistake(earlier)
+            if (before.isHarmlessLoss(earlier)
                     && earlier.leftMillis() > 0
                     && !earlier.damage().isAccepted(TableId.NONE)) {
-                context.journal()
-                        .note(
+                context.eventLog()
+                        .log(
                                 "the archive is back in its place, and recovery windows may have a gap from %s to %s: %s"
                                         .formatted(
                                                 Instant.ofEpochMilli(earlier.sinceMillis()),
                                                 Instant.ofEpochMilli(earlier.leftMillis()),
-                                                before.absence(earlier).orElseThrow()));
+                                                before.whyUnavailable(earlier).orElseThrow()));
             }
         }
     }
 
     /** Returns how far the present epoch has come, if that is to be recorded now. */
-    private Optional<Seen> progress(ArchiveStatus status) {
+    private Optional<LastSeen> progress(ArchiveStatus status) {
         long nowNanos = context.nowNanos();
-        ArchivedMoments moments = status.moments();
-        ArchivedMoments before =
+        RestorableSpans spans = status.spans();
+        RestorableSpans before =
                 recorded.filter(known -> known.token() == status.token())
-                        .map(ArchiveStatus::moments)
+                        .map(ArchiveStatus::spans)
                         .orElse(null);
         boolean isDue =
                 before == null
                         || nowNanos - progressNanos >= IDLE_NANOS
-                        || !before.wholePins().containsAll(moments.wholePins())
+                        || !before.intactPins().containsAll(spans.intactPins())
                         || (nowNanos - allowedNanos >= 0
-                                && before.writesDigest() != moments.writesDigest());
+                                && before.writesDigest() != spans.writesDigest());
         if (!isDue || status.manifest().number() == 0) {
             return Optional.empty();
         }
@@ -266,8 +271,8 @@ final class OtherEpochs {
                         + PROGRESS_NANOS
                         - Math.clamp(nowNanos - allowedNanos, 0, PROGRESS_BURST * PROGRESS_NANOS);
         return Optional.of(
-                new Seen(
-                        places.getFirst(),
+                new LastSeen(
+                        locations.getFirst(),
                         status.manifest().number(),
                         Math.min(context.wallMillis(), status.manifest().publishedMillis()),
                         retentionMillis));
@@ -280,8 +285,8 @@ final class OtherEpochs {
     }
 
     /** An epoch that has only what this cluster's nodes have uploaded is its history to the end. */
-    private Seen seen(EarlierEpoch earlier) {
-        Seen known = earlier.seen();
+    private LastSeen seen(EarlierEpoch earlier) {
+        LastSeen known = earlier.seen();
         Found found = history().checkOf(earlier).found().orElse(null);
         if (found == null || found.manifest().number() < known.manifest()) {
             return known;
@@ -295,8 +300,8 @@ final class OtherEpochs {
                                         .mapToLong(Window::latestMicros)
                                         .findFirst()
                                         .orElse(0));
-        return new Seen(
-                found.where().place(),
+        return new LastSeen(
+                found.where().location(),
                 known.manifest(),
                 Math.max(known.untilMillis(), endMillis),
                 known.retentionMillis());
@@ -306,14 +311,14 @@ final class OtherEpochs {
      * Returns the windows of an earlier epoch, the one that ends last first. They seldom change.
      */
     private List<Window> byLatest(Found found) {
-        Sorted known = sorted.get(found.where().epoch());
+        SortedWindows known = sorted.get(found.where().epoch());
         List<Window> windows =
                 known != null && known.found().equals(found)
                         ? known.byLatest()
                         : found.windows().values().stream()
                                 .sorted(Comparator.comparingLong(Window::latestMicros).reversed())
                                 .toList();
-        sorted.put(found.where().epoch(), new Sorted(found, windows));
+        sorted.put(found.where().epoch(), new SortedWindows(found, windows));
         return windows;
     }
 
@@ -322,7 +327,7 @@ final class OtherEpochs {
      */
     private boolean hasEndedAhead(Window window, Found found) {
         long publishedMicros = TimeUnit.MILLISECONDS.toMicros(found.manifest().publishedMillis());
-        return window.latestMicros() - publishedMicros > Dating.SHORT_JUMP_MICROS
+        return window.latestMicros() - publishedMicros > TimeRecord.SHORT_JUMP_MICROS
                 && !window.table().equals(TableId.NONE)
                 && context.tables().find(window.table()).isEmpty();
     }
@@ -331,16 +336,16 @@ final class OtherEpochs {
      * Returns up to where the epoch was this cluster's when another tenure took it over, or zero.
      */
     private long forkMillis(Found found) {
-        List<ArchiveAssignment.Vouched> nodes = poll.vouched();
+        List<ArchiveAssignment.ConfirmedUploads> nodes = poll.confirmedUploads();
         if (!nodes.stream()
-                .map(ArchiveAssignment.Vouched::node)
+                .map(ArchiveAssignment.ConfirmedUploads::node)
                 .toList()
-                .containsAll(poll.presentNodes())) {
+                .containsAll(poll.reachableNodes())) {
             return 0;
         }
         // The last tenure, since an earlier one may have had a clock that was ahead.
         return found.ends().stream()
-                .filter(end -> end.isOf(nodes))
+                .filter(end -> end.isHistoryOf(nodes))
                 .mapToLong(end -> TimeUnit.MICROSECONDS.toMillis(end.latestMicros()))
                 .reduce((_, later) -> later)
                 .orElse(0);
@@ -348,29 +353,32 @@ final class OtherEpochs {
 
     private boolean isOwn(ArchiveStatus.Manifest manifest) {
         Map<NodeId, List<ArchiveReport.Uploaded>> uploads = new TreeMap<>();
-        poll.vouched().forEach(node -> uploads.put(node.node(), node.runs()));
-        return uploads.keySet().containsAll(poll.presentNodes())
+        poll.confirmedUploads().forEach(node -> uploads.put(node.node(), node.incarnations()));
+        return uploads.keySet().containsAll(poll.reachableNodes())
                 && uploads.entrySet().stream()
                         .noneMatch(node -> manifest.isAheadOf(node.getKey(), node.getValue()))
-                && manifest.folded().stream()
+                && manifest.compacted().stream()
                         .anyMatch(node ->
-                                !node.runs().isEmpty()
+                                !node.incarnations().isEmpty()
                                         && uploads.getOrDefault(node.node(), List.of()).stream()
                                                 .anyMatch(own ->
-                                                        own.run() == node.runs().getLast().run()));
+                                                        own.incarnation()
+                                                                == node.incarnations()
+                                                                        .getLast()
+                                                                        .incarnation()));
     }
 
     private Damage damage(EarlierEpoch earlier) {
         EpochHistory history = history();
         EpochCheck check = history.checkOf(earlier);
         Damage known = earlier.damage();
-        Optional<String> cause = history.absence(earlier);
+        Optional<String> cause = history.whyUnavailable(earlier);
         if (cause.isEmpty() && !check.isComplete()) {
             return known;
         }
         List<TableId> lost = lossesOf(earlier).stream().map(Loss::table).toList();
         List<TableId> accepted =
-                history.wasMistake(earlier) ? List.of(TableId.NONE) : known.accepted();
+                history.isHarmlessLoss(earlier) ? List.of(TableId.NONE) : known.accepted();
         // The first cause stays, since each error of a store may have another text.
         return cause.or(() ->
                         check.found()
@@ -401,7 +409,7 @@ final class OtherEpochs {
                         lossesOf(earlier).stream().anyMatch(loss -> loss.table().equals(table))
                                 ? earlier.with(earlier.seen(), earlier.damage().accept(table))
                                 : earlier;
-        claim.note(
+        claim.updateHistory(
                 before ->
                         before.with(before.seen(), before.earlier().stream().map(accept).toList()),
                 then);
@@ -426,8 +434,8 @@ final class OtherEpochs {
                                 !earlier.hasExpired(nowMillis())
                                         && TimeUnit.MICROSECONDS.toMillis(micros)
                                                 <= earlier.leftMillis()
-                                        && history.absence(earlier).isEmpty()
-                                        && !history.isGivenUp(earlier))
+                                        && history.whyUnavailable(earlier).isEmpty()
+                                        && !history.isAbandoned(earlier))
                         .anyMatch(earlier ->
                                 history.usable(earlier).isEmpty()
                                         || seen(earlier).untilMillis()
@@ -443,7 +451,7 @@ final class OtherEpochs {
                                 || history.record().earlier().stream()
                                         .noneMatch(earlier ->
                                                 earlier.epoch() == order.id().epoch()
-                                                        && history.isGivenUp(earlier)))
+                                                        && history.isAbandoned(earlier)))
                 .flatMap(order -> Stream.ofNullable(checks.get(order.id())));
     }
 

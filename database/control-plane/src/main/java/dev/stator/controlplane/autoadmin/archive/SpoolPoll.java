@@ -1,7 +1,7 @@
 package dev.stator.controlplane.autoadmin.archive;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
-import dev.stator.protocol.archive.ArchiveAssignment.Vouched;
+import dev.stator.protocol.archive.ArchiveAssignment.ConfirmedUploads;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveReport.Contradiction;
@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * can still publish.
  */
 final class SpoolPoll {
-    static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** While somebody waits, rounds follow each other this closely for each node. */
-    private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+    private static final long URGENT_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** An answer that takes longer is ignored. */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -44,19 +44,20 @@ final class SpoolPoll {
      * @param askedNanos when its round was sent
      * @param statusBefore the status of an open epoch at that time
      */
-    record Answer(ArchiveReport report, long askedNanos, Optional<ArchiveStatus> statusBefore) {}
+    record SpoolAnswer(
+            ArchiveReport report, long askedNanos, Optional<ArchiveStatus> statusBefore) {}
 
-    private record Round(long askedNanos, Optional<ArchiveStatus> status) {}
+    private record SpoolRound(long askedNanos, Optional<ArchiveStatus> status) {}
 
     private final AdminContext context;
     private final long term;
-    private final NavigableMap<Long, Round> rounds = new TreeMap<>();
+    private final NavigableMap<Long, SpoolRound> rounds = new TreeMap<>();
 
     /** A removed node keeps its entry for the tenure, since its last objects may be unfolded. */
-    private final NavigableMap<NodeId, Answer> answers = new TreeMap<>();
+    private final NavigableMap<NodeId, SpoolAnswer> answers = new TreeMap<>();
 
     private final NavigableSet<NodeId> contradicting = new TreeSet<>();
-    private @Nullable List<Vouched> vouched;
+    private @Nullable List<ConfirmedUploads> confirmedUploads;
 
     SpoolPoll(AdminContext context, long term) {
         this.context = context;
@@ -65,20 +66,20 @@ final class SpoolPoll {
 
     /** Sends a round if one is due. */
     void ask(
-            boolean hurries,
+            boolean isUrgent,
             Optional<ArchiveStatus> status,
             Function<ClusterNode, ArchiveOrders> orders) {
         long nowNanos = context.nowNanos();
         rounds.values().removeIf(round -> nowNanos - round.askedNanos() >= ANSWER_NANOS_MAX);
         if (!rounds.isEmpty()
                 && nowNanos - rounds.lastEntry().getValue().askedNanos()
-                        < (hurries
-                                ? HURRIED_NANOS * context.records().nodes().nodes().size()
-                                : EVERY_NANOS)) {
+                        < (isUrgent
+                                ? URGENT_NANOS * context.records().nodes().nodes().size()
+                                : INTERVAL_NANOS)) {
             return;
         }
         long callId = context.newCallId();
-        rounds.put(callId, new Round(nowNanos, status));
+        rounds.put(callId, new SpoolRound(nowNanos, status));
         for (ClusterNode node : storageNodes()) {
             context.send(
                     Address.admin(node.node()), new OrderSpool(term, callId, orders.apply(node)));
@@ -86,18 +87,18 @@ final class SpoolPoll {
     }
 
     /** Returns the answer, unless it is late or a later one is known. */
-    Optional<Answer> told(NodeId node, SpoolReported told) {
-        Round round = rounds.get(told.callId());
-        Answer known = answers.get(node);
+    Optional<SpoolAnswer> onResponse(NodeId node, SpoolReported response) {
+        SpoolRound round = rounds.get(response.callId());
+        SpoolAnswer known = answers.get(node);
         if (round == null || (known != null && round.askedNanos() - known.askedNanos() <= 0)) {
             return Optional.empty();
         }
-        Answer answer = new Answer(told.report(), round.askedNanos(), round.status());
+        SpoolAnswer answer = new SpoolAnswer(response.report(), round.askedNanos(), round.status());
         answers.put(node, answer);
-        if (known == null || !known.report().uploads().equals(told.report().uploads())) {
-            vouched = null;
+        if (known == null || !known.report().uploads().equals(response.report().uploads())) {
+            confirmedUploads = null;
         }
-        if (told.report().doubts().contradictions().isEmpty()) {
+        if (response.report().scrubRequests().contradictions().isEmpty()) {
             contradicting.remove(node);
         } else {
             contradicting.add(node);
@@ -105,7 +106,7 @@ final class SpoolPoll {
         return Optional.of(answer);
     }
 
-    Optional<Answer> answerOf(NodeId node) {
+    Optional<SpoolAnswer> answerOf(NodeId node) {
         return Optional.ofNullable(answers.get(node));
     }
 
@@ -116,34 +117,34 @@ final class SpoolPoll {
     }
 
     /** Returns the storage nodes that are not away. */
-    List<NodeId> presentNodes() {
+    List<NodeId> reachableNodes() {
         return storageNodes().stream()
                 .map(ClusterNode::node)
-                .filter(node -> !context.failures().isAway(node))
+                .filter(node -> !context.failures().isDown(node))
                 .toList();
     }
 
-    List<Vouched> vouched() {
-        if (vouched == null) {
-            vouched =
+    List<ConfirmedUploads> confirmedUploads() {
+        if (confirmedUploads == null) {
+            confirmedUploads =
                     List.copyOf(
                             answers.entrySet().stream()
                                     .map(entry ->
-                                            new Vouched(
+                                            new ConfirmedUploads(
                                                     entry.getKey(),
                                                     entry.getValue().report().uploads()))
                                     .toList());
         }
-        return vouched;
+        return confirmedUploads;
     }
 
     List<Contradiction> contradictions() {
         if (contradicting.isEmpty()) {
             return List.of();
         }
-        return presentNodes().stream()
+        return reachableNodes().stream()
                 .flatMap(node -> answerOf(node).stream())
-                .flatMap(answer -> answer.report().doubts().contradictions().stream())
+                .flatMap(answer -> answer.report().scrubRequests().contradictions().stream())
                 .toList();
     }
 }

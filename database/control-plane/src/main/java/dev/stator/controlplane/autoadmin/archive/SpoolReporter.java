@@ -3,7 +3,7 @@ package dev.stator.controlplane.autoadmin.archive;
 import dev.stator.controlplane.autoadmin.context.AdminHost;
 import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.protocol.archive.ArchiveReport;
-import dev.stator.protocol.messages.Message.ArchiveSettingsTold;
+import dev.stator.protocol.messages.Message.ArchiveSettingsReported;
 import dev.stator.protocol.messages.Message.AskArchiveSettings;
 import dev.stator.protocol.messages.Message.OrderSpool;
 import dev.stator.protocol.messages.Message.SpoolReported;
@@ -27,7 +27,7 @@ public final class SpoolReporter {
     }
 
     /** Returns empty for orders that later ones have overtaken. */
-    public Optional<SpoolReported> take(NodeId from, OrderSpool order) {
+    public Optional<SpoolReported> apply(NodeId from, OrderSpool order) {
         if (order.term() < term
                 || (order.term() == term && from.equals(sender) && order.callId() < callId)) {
             return Optional.empty();
@@ -36,26 +36,27 @@ public final class SpoolReporter {
         callId = order.callId();
         sender = from;
         Optional<ArchivePort> port = host.archive();
-        port.ifPresent(present -> present.obey(order.orders()));
+        port.ifPresent(current -> current.apply(order.orders()));
         return Optional.of(
                 new SpoolReported(
-                        callId, port.map(ArchivePort::report).orElseGet(() -> without(order))));
+                        callId,
+                        port.map(ArchivePort::report).orElseGet(() -> reportWithoutSpool(order))));
     }
 
-    public ArchiveSettingsTold settings(AskArchiveSettings ask) {
-        return new ArchiveSettingsTold(
+    public ArchiveSettingsReported settings(AskArchiveSettings ask) {
+        return new ArchiveSettingsReported(
                 ask.callId(),
-                host.archive().map(port -> port.places().getFirst()).orElse(""),
+                host.archive().map(port -> port.locations().getFirst()).orElse(""),
                 host.archive().map(ArchivePort::keyId).orElse(""));
     }
 
     /** A node without a spool serves every demand at once, so that nobody waits for it. */
-    private static ArchiveReport without(OrderSpool order) {
+    private static ArchiveReport reportWithoutSpool(OrderSpool order) {
         return new ArchiveReport(
                 List.of(),
-                order.orders().demand(),
+                order.orders().uploadRequest(),
                 List.of(),
                 NO_SETTING,
-                ArchiveReport.Doubts.NONE);
+                ArchiveReport.ScrubRequests.NONE);
     }
 }

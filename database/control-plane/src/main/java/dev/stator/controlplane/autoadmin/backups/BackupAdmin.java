@@ -14,7 +14,7 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.messages.Compatibility;
 import java.util.List;
 import java.util.Optional;
@@ -23,14 +23,14 @@ import java.util.function.Consumer;
 
 /**
  * Answers the requests about backups during one tenure. A backup moves no data: it is a record, and
- * a pin of one moment in the archive. {@link BackupUpkeep} makes it available.
+ * a pin of one moment in the archive. {@link BackupMaintenance} makes it available.
  */
 public final class BackupAdmin {
     /** How long an answer waits, from the request's arrival. A router waits 5 seconds. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** For so long after its start a tenure lets a list of losses wait for the archive. */
-    private static final long FIRST_LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long FIRST_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -41,8 +41,8 @@ public final class BackupAdmin {
     private final TableAdmin tables;
     private final BackupRecords records;
     private final BackupRules rules;
-    private final Losses losses;
-    private final BackupUpkeep upkeep;
+    private final ArchiveLosses losses;
+    private final BackupMaintenance maintenance;
 
     public BackupAdmin(AdminContext context, ArchiveAdmin archive, TableAdmin tables) {
         this.context = context;
@@ -51,22 +51,22 @@ public final class BackupAdmin {
         this.records = context.records().backups();
         this.rules = new BackupRules(context, archive);
         HeldDeletions held = new HeldDeletions(context, archive);
-        this.losses = new Losses(context, archive, held);
-        this.upkeep = new BackupUpkeep(context, archive, rules, losses, held);
-        archive.pinBy(upkeep::pins);
-        tables.holdDeletions(upkeep::holdsDeletion);
+        this.losses = new ArchiveLosses(context, archive, held);
+        this.maintenance = new BackupMaintenance(context, archive, rules, losses, held);
+        archive.addPinSource(maintenance::pins);
+        tables.holdDeletions(maintenance::holdsDeletion);
     }
 
     public void changed(TableRecord record) {
-        upkeep.changed(record);
+        maintenance.changed(record);
     }
 
     public void tick() {
-        upkeep.tick();
+        maintenance.tick();
     }
 
-    public boolean isQuiet() {
-        return upkeep.isQuiet();
+    public boolean isIdle() {
+        return maintenance.isIdle();
     }
 
     public void request(AdminRequest.AboutBackups request, Consumer<AdminResponse> reply) {
@@ -134,7 +134,7 @@ public final class BackupAdmin {
         } else if (context.records().isInDoubt() || context.nowNanos() - deadlineNanos >= 0) {
             reply.accept(new AdminResponse.NotLeader(Optional.empty()));
         } else {
-            upkeep.load();
+            maintenance.load();
             context.after(POLL_NANOS, () -> whenLoaded(deadlineNanos, reply, then));
         }
     }
@@ -144,10 +144,10 @@ public final class BackupAdmin {
         Consumer<AdminResponse> answer =
                 response -> {
                     if (response instanceof AdminResponse.Backups created
-                            && context.host().settlesAtOnce()) {
+                            && context.host().canFlushToNow()) {
                         // Clients of the service count on a small backup being available at once.
                         Backup.Key key = created.backups().getFirst().key();
-                        archive.settleUntil(
+                        archive.flushUntil(
                                 created.backups().getFirst().table().id(),
                                 () -> records.find(key).filter(Backup::isCreating).isEmpty(),
                                 deadlineNanos - context.nowNanos(),
@@ -163,7 +163,7 @@ public final class BackupAdmin {
         int limit = request.query().limit();
         List<Backup> found =
                 records.of(request.accountId())
-                        .filter(request.query()::takes)
+                        .filter(request.query()::matches)
                         .limit(limit + 1L)
                         .map(losses::shown)
                         .map(Backup::summary)
@@ -177,7 +177,7 @@ public final class BackupAdmin {
             ControlCall.ListLosses call, long deadlineNanos, Consumer<AdminResponse> reply) {
         if (archive.knowsAllLosses()
                 || call.limit() == 0
-                || context.nanosSinceLoad() >= FIRST_LOOK_NANOS
+                || context.nanosSinceLoad() >= FIRST_CHECK_NANOS
                 || archive.outage().isPresent()
                 || context.nowNanos() - deadlineNanos >= 0) {
             context.answerAsLeader(
@@ -202,7 +202,8 @@ public final class BackupAdmin {
         } else if (table.isPresent()) {
             losses.acceptWindow(table.get(), reply);
         } else {
-            context.submit(new BackupTask.GiveUp(context, rules, losses, call.id(), reply), reply);
+            context.submit(
+                    new BackupTask.AcceptLoss(context, rules, losses, call.id(), reply), reply);
         }
     }
 
@@ -210,7 +211,7 @@ public final class BackupAdmin {
         Backup backup =
                 records.find(request.key())
                         .filter(found -> !found.hasFailed() && !records.isRemoving(found.key()))
-                        .map(losses::judged)
+                        .map(losses::withVerdict)
                         .orElse(null);
         if (backup == null) {
             context.answerAsLeader(() -> AdminResponse.Backups.of(Optional.empty()), reply);
@@ -221,14 +222,15 @@ public final class BackupAdmin {
             context.answerAsLeader(() -> new AdminResponse.Failed(refusal.get()), reply);
             return;
         }
-        TableMoment moment = backup.moment().orElseThrow();
+        RestorePoint restorePoint = backup.restorePoint().orElseThrow();
         Restore restore =
                 new Restore(
-                        moment.table(),
+                        restorePoint.table(),
                         backup.table().name(),
-                        TimeUnit.MICROSECONDS.toMillis(moment.atMicros()),
+                        TimeUnit.MICROSECONDS.toMillis(restorePoint.atMicros()),
                         Restore.Phase.LOADING,
-                        new Restore.FromBackup(backup.id(), moment.epoch(), moment.old()));
+                        new Restore.FromBackup(
+                                backup.id(), restorePoint.epoch(), restorePoint.old()));
         TableDescriptor target = request.target();
         Runnable release = rules.reserve(backup);
         tables.create(

@@ -12,9 +12,9 @@ import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchivedMoments;
 import dev.stator.protocol.archive.Backup;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class BackupRules {
     private static final long AHEAD_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
 
     /** A backup that is not available after this time can be deleted. */
-    static final long PATIENCE_MILLIS = TimeUnit.MINUTES.toMillis(10);
+    static final long CREATION_TIMEOUT_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     static final String FULL =
             "the archive is full. Delete backups, raise --archive-size, or set --archive";
@@ -60,13 +60,13 @@ final class BackupRules {
     }
 
     /** Returns whether a client has made the backup, and it counts against the client's bound. */
-    static boolean isOwn(Backup backup) {
+    static boolean isUserOwned(Backup backup) {
         return backup.type() == Backup.Type.USER && !backup.isGone();
     }
 
     /** Returns the record with which a backup of the table begins now. */
     Backup newBackup(TableRecord source, Backup.Type type, String name) {
-        TableDescriptor table = source.table().outline();
+        TableDescriptor table = source.table().header();
         long nowMillis = context.wallMillis();
         int number = type == Backup.Type.SYSTEM ? 0 : ((int) context.newCallId() * ID_FACTOR) | 1;
         long idMillis = nowMillis;
@@ -94,12 +94,12 @@ final class BackupRules {
         if (!archive.isAvailable()) {
             return Optional.of(NO_ARCHIVE);
         }
-        Optional<ApiError> lack = lackOfRoom(source.table().accountId());
-        if (lack.isPresent()) {
-            return lack;
+        Optional<ApiError> overQuota = quotaError(source.table().accountId());
+        if (overQuota.isPresent()) {
+            return overQuota;
         }
         String cannot = "The table cannot be backed up now: ";
-        if (moments().isFull() || moments().givenUp().contains(source.id())) {
+        if (spans().isFull() || spans().oversized().contains(source.id())) {
             return Optional.of(new ApiError.LimitExceeded(cannot + FULL));
         }
         return archive.outage()
@@ -108,15 +108,15 @@ final class BackupRules {
                 .map(why -> new ApiError.ContinuousBackupsUnavailable(cannot + why));
     }
 
-    Optional<ApiError> lackOfRoom(String accountId) {
-        if (records.of(accountId).filter(BackupRules::isOwn).count() >= PER_ACCOUNT_MAX) {
+    Optional<ApiError> quotaError(String accountId) {
+        if (records.of(accountId).filter(BackupRules::isUserOwned).count() >= PER_ACCOUNT_MAX) {
             return Optional.of(
                     new ApiError.LimitExceeded(
                             "Subscriber limit exceeded: There is a limit of "
                                     + PER_ACCOUNT_MAX
                                     + " backups per subscriber"));
         }
-        return records.sizeBytes(BackupRules::isOwn) < BYTES_MAX
+        return records.sizeBytes(BackupRules::isUserOwned) < BYTES_MAX
                 ? Optional.empty()
                 : Optional.of(
                         new ApiError.LimitExceeded(
@@ -128,7 +128,7 @@ final class BackupRules {
     /** Returns why no moment in the near future has all writes of the table. */
     Optional<String> aheadOfClock(TableId table) {
         long highestMillis =
-                TimeUnit.MICROSECONDS.toMillis(moments().reachOf(table).highestMicros());
+                TimeUnit.MICROSECONDS.toMillis(spans().progressOf(table).highestMicros());
         return highestMillis - context.wallMillis() <= AHEAD_MILLIS_MAX
                 ? Optional.empty()
                 : Optional.of(
@@ -139,8 +139,9 @@ final class BackupRules {
     Optional<ApiError> refusalToDelete(Backup backup) {
         // A system backup must not keep a full archive full for 35 days, but a deletion may need
         // it.
-        boolean mayGo = moments().isFull() && context.tables().find(backup.table().id()).isEmpty();
-        if (backup.type() == Backup.Type.SYSTEM && !backup.isGone() && !mayGo) {
+        boolean mayDelete =
+                spans().isFull() && context.tables().find(backup.table().id()).isEmpty();
+        if (backup.type() == Backup.Type.SYSTEM && !backup.isGone() && !mayDelete) {
             return Optional.of(
                     new ApiError.Validation(
                             "Invalid Request: User is not allowed to delete the system backup "
@@ -151,19 +152,19 @@ final class BackupRules {
         boolean isStuck =
                 archive.outage().isPresent()
                         || !archive.isAvailable()
-                        || context.wallMillis() - backup.createdMillis() >= PATIENCE_MILLIS;
-        return backup.isCreating() && isStuck ? Optional.empty() : use(backup);
+                        || context.wallMillis() - backup.createdMillis() >= CREATION_TIMEOUT_MILLIS;
+        return backup.isCreating() && isStuck ? Optional.empty() : inUseError(backup);
     }
 
     /**
-     * @param backup as {@link Losses} has judged it
+     * @param backup as {@link ArchiveLosses} has judged it
      */
     Optional<ApiError> refusalToRestore(Backup backup) {
-        if (backup.state() instanceof Backup.GivenUp given) {
+        if (backup.state() instanceof Backup.LossAccepted accepted) {
             return Optional.of(
                     new ApiError.BackupNotFound(
                             "Backup not found: %s. An operator has accepted its loss: %s"
-                                    .formatted(backup.id(), given.cause())));
+                                    .formatted(backup.id(), accepted.cause())));
         }
         if (!archive.isAvailable()) {
             return Optional.of(NO_ARCHIVE);
@@ -173,19 +174,19 @@ final class BackupRules {
                         new ApiError.Validation(
                                 "The archive has lost items of the backup %s: %s"
                                         .formatted(backup.id(), lost.cause())))
-                : use(backup);
+                : inUseError(backup);
     }
 
     static String nameOf(Backup backup) {
         return "the backup '%s' (%s)".formatted(backup.name(), backup.key().path());
     }
 
-    static ArchiveAssignment.Pin pinOf(TableMoment moment) {
-        return new ArchiveAssignment.Pin(moment.table(), moment.atMicros());
+    static ArchiveAssignment.Pin pinOf(RestorePoint restorePoint) {
+        return new ArchiveAssignment.Pin(restorePoint.table(), restorePoint.atMicros());
     }
 
     /** Returns the error for a backup that is being created or restored. */
-    Optional<ApiError> use(Backup backup) {
+    Optional<ApiError> inUseError(Backup backup) {
         if (backup.isCreating()) {
             return Optional.of(new ApiError.BackupInUse("Backup is being created: " + backup.id()));
         }
@@ -217,7 +218,7 @@ final class BackupRules {
         return () -> reserved.remove(backup.key());
     }
 
-    private ArchivedMoments moments() {
-        return archive.status().map(ArchiveStatus::moments).orElse(ArchivedMoments.NONE);
+    private RestorableSpans spans() {
+        return archive.status().map(ArchiveStatus::spans).orElse(RestorableSpans.NONE);
     }
 }

@@ -113,14 +113,14 @@ abstract class BackupTask extends ClientTask {
     }
 
     /** Gives up a backup that is lost when the task's turn comes, and with it its pin. */
-    static final class GiveUp extends BackupTask {
-        private final Losses losses;
+    static final class AcceptLoss extends BackupTask {
+        private final ArchiveLosses losses;
         private final String id;
 
-        GiveUp(
+        AcceptLoss(
                 AdminContext context,
                 BackupRules rules,
-                Losses losses,
+                ArchiveLosses losses,
                 String id,
                 Consumer<AdminResponse> reply) {
             super(context, rules, reply);
@@ -142,14 +142,15 @@ abstract class BackupTask extends ClientTask {
                                 "A restore reads %s: cancel its job first"
                                         .formatted(BackupRules.nameOf(backup))));
             } else if (beginWriting()) {
-                Backup given = backup.in(new Backup.GivenUp(lost.cause(), context().wallMillis()));
-                records().backups().put(given, commit -> written(commit, given));
+                Backup accepted =
+                        backup.in(new Backup.LossAccepted(lost.cause(), context().wallMillis()));
+                records().backups().put(accepted, commit -> written(commit, accepted));
             }
         }
 
         private void written(Commit commit, Backup backup) {
             if (commit == Commit.DONE) {
-                context().journal().note("an operator has given up " + BackupRules.nameOf(backup));
+                context().eventLog().log("an operator has given up " + BackupRules.nameOf(backup));
                 end(new AdminResponse.Answered(losses.list(0)));
             } else {
                 notCommitted(commit);
@@ -176,7 +177,7 @@ abstract class BackupTask extends ClientTask {
             if (known.isPresent()) {
                 endUnchanged(AdminResponse.Backups.of(known));
             } else if (backup.type() == Backup.Type.USER) {
-                rules.lackOfRoom(backup.table().accountId())
+                rules.quotaError(backup.table().accountId())
                         .ifPresentOrElse(this::fail, () -> write(backup));
             } else {
                 write(backup);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class HeldDeletions {
     /** A shorter wait is usual, and is not listed. */
-    private static final long QUIET_MILLIS = TimeUnit.SECONDS.toMillis(30);
+    private static final long LIST_AFTER_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
     private final AdminContext context;
     private final ArchiveAdmin archive;
@@ -33,7 +33,7 @@ final class HeldDeletions {
         return backup.type() == Backup.Type.SYSTEM
                 && backup.isCreating()
                 && context.tables().find(table.id()).isPresent()
-                && !archive.hasMomentOf(table.id());
+                && !archive.hasRestorePoint(table.id());
     }
 
     private Stream<Backup> all() {
@@ -47,7 +47,8 @@ final class HeldDeletions {
     /** A released client gives up every loss of the other kinds for {@code accept-loss --all}. */
     Stream<Loss> listed() {
         return all().filter(backup ->
-                        Math.abs(context.wallMillis() - backup.createdMillis()) >= QUIET_MILLIS)
+                        Math.abs(context.wallMillis() - backup.createdMillis())
+                                >= LIST_AFTER_MILLIS)
                 .map(backup ->
                         new Loss(
                                 LossKind.SHORT_BACKUP,
@@ -64,7 +65,7 @@ final class HeldDeletions {
 
     String causeOf(Backup backup) {
         if (!archive.isAvailable()) {
-            return Losses.NO_ARCHIVE;
+            return ArchiveLosses.NO_ARCHIVE;
         }
         Optional<String> outage = archive.outage();
         if (outage.isPresent()) {
@@ -74,10 +75,10 @@ final class HeldDeletions {
         if (status == null) {
             return "the archive is not open yet";
         }
-        if (archive.isCheckHeldUp()) {
+        if (archive.isCheckStalled()) {
             return "the check of the archive's objects has not ended yet";
         }
-        return status.moments().givenUp().contains(backup.table().id())
+        return status.spans().oversized().contains(backup.table().id())
                 ? BackupRules.FULL
                 : "its full copy is not complete yet";
     }

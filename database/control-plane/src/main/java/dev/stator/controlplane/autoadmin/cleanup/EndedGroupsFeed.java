@@ -10,31 +10,31 @@ import java.util.concurrent.TimeUnit;
 /** Tells nodes which groups have ended, slice by slice, so that they can forget those groups. */
 public final class EndedGroupsFeed {
     /** How long one slice is sent. Every shard of a node reports once in that time. */
-    private static final long SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final AdminContext context;
-    private GroupsEnded slice = new GroupsEnded(GroupRanges.NONE);
-    private long slicedAtNanos;
+    private GroupsEnded page = new GroupsEnded(GroupRanges.NONE);
+    private long pagedAtNanos;
 
     public EndedGroupsFeed(AdminContext context) {
         this.context = context;
-        this.slicedAtNanos = context.nowNanos() - SLICE_NANOS;
+        this.pagedAtNanos = context.nowNanos() - PAGE_NANOS;
     }
 
     /** Answers a shard that has reported its replicas. The records must be loaded. */
-    public void tell(Address shard) {
+    public void sendTo(Address shard) {
         if (context.records().level() < FeatureLevel.GROUPS_END) {
             return;
         }
-        if (context.nowNanos() - slicedAtNanos >= SLICE_NANOS) {
-            slicedAtNanos = context.nowNanos();
-            slice = new GroupsEnded(context.tables().nextEnded());
+        if (context.nowNanos() - pagedAtNanos >= PAGE_NANOS) {
+            pagedAtNanos = context.nowNanos();
+            page = new GroupsEnded(context.tables().nextEnded());
         }
-        if (!slice.groups().ranges().isEmpty()
+        if (!page.groups().ranges().isEmpty()
                 && context.records().nodes().find(shard.node()).isPresent()) {
-            context.send(shard, slice);
+            context.send(shard, page);
             if (shard.instance() == 0) {
-                context.send(Address.admin(shard.node()), slice);
+                context.send(Address.admin(shard.node()), page);
             }
         }
     }

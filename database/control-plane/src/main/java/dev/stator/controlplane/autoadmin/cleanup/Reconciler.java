@@ -44,22 +44,22 @@ public final class Reconciler {
     /** Queues a refresh, after which the orphans reported so far are dropped. */
     private void refresh() {
         refreshing = true;
-        List<GroupReplica> suspects = List.copyOf(orphans);
+        List<GroupReplica> candidates = List.copyOf(orphans);
         orphans.clear();
-        context.tasks()
+        context.changeQueue()
                 .submit(() ->
                         context.records()
                                 .refresh(found -> {
                                     found.forEach(context::changed);
-                                    suspects.stream().filter(this::isOrphan).forEach(this::drop);
+                                    candidates.stream().filter(this::isOrphan).forEach(this::drop);
                                     refreshing = false;
                                     refreshedAtNanos = context.nowNanos();
-                                    context.tasks().finished();
+                                    context.changeQueue().finished();
                                 }));
     }
 
     /** Takes a node's report that it has this replica. */
-    public void held(GroupReplica replica) {
+    public void onReplicasReported(GroupReplica replica) {
         if (isOrphan(replica) && orphans.size() < ORPHANS_MAX) {
             orphans.add(replica);
         }

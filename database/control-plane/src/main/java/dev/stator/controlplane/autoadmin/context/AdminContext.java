@@ -1,20 +1,20 @@
 package dev.stator.controlplane.autoadmin.context;
 
 import dev.stator.controlplane.autoadmin.memds.MemDsFeed;
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.ClusterRecords;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.SystemPartition;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
 import dev.stator.controlplane.autoadmin.records.TableRecords;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
-import dev.stator.controlplane.autoadmin.reports.Descriptions;
 import dev.stator.controlplane.autoadmin.reports.FailureDetector;
 import dev.stator.controlplane.autoadmin.reports.KnownReports;
 import dev.stator.controlplane.autoadmin.reports.ReplicaIndex;
+import dev.stator.controlplane.autoadmin.reports.TableDescriptions;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.admission.Throttling;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
@@ -23,7 +23,7 @@ import dev.stator.protocol.messages.MetadataMessage.GroupProgress;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
@@ -51,12 +51,12 @@ public final class AdminContext {
     private static final AdminResponse NOT_LEADER = new AdminResponse.NotLeader(Optional.empty());
 
     /** The parts of the context that outlast a tenure. */
-    public record Surroundings(
+    public record Environment(
             Address self,
-            List<ClusterNode> founders,
+            List<ClusterNode> initialNodes,
             KnownReports<GroupRoute> routes,
             KnownReports<GroupProgress> progress,
-            Descriptions descriptions,
+            TableDescriptions descriptions,
             AdminClock clock,
             AdminPeriods periods,
             AdminHost host,
@@ -77,8 +77,8 @@ public final class AdminContext {
         void nodesChanged(NodeList nodes);
     }
 
-    private final Surroundings surroundings;
-    private final Agenda agenda;
+    private final Environment environment;
+    private final TaskQueue taskQueue;
     private final Listener listener;
     private final SystemPartition partition;
     private final ClusterRecords records;
@@ -86,7 +86,7 @@ public final class AdminContext {
     private final MemDsFeed feed;
     private final ReplicaIndex replicas;
     private final UsagePoll usage = new UsagePoll(this);
-    private final Journal journal = new Journal(this);
+    private final EventLog eventLog = new EventLog(this);
     private final SequencedMap<NodeId, String> names = new LinkedHashMap<>();
 
     /** The clients that {@link #redirectedAtEnd} has noted, and that have no answer yet. */
@@ -99,43 +99,48 @@ public final class AdminContext {
     /**
      * @param term the ballot round in which this node leads the system group
      */
-    public AdminContext(Surroundings surroundings, long term, Agenda agenda, Listener listener) {
-        this.surroundings = surroundings;
-        this.agenda = agenda;
+    public AdminContext(
+            Environment environment, long term, TaskQueue taskQueue, Listener listener) {
+        this.environment = environment;
+        this.taskQueue = taskQueue;
         this.listener = listener;
-        Address self = surroundings.self();
+        Address self = environment.self();
         partition =
                 new SystemPartition(
                         self,
-                        agenda,
+                        taskQueue,
                         () -> PartitionCall.idInTerm(term, newCallId()),
-                        surroundings.send());
+                        environment.send());
         records =
                 new ClusterRecords(
-                        term + "." + self.node(), partition, agenda, surroundings.founders());
-        failures = new FailureDetector(agenda);
-        replicas = new ReplicaIndex(surroundings.routes(), listener::placed);
-        MemDsFeed.Voice voice =
-                new MemDsFeed.Voice(
+                        term + "." + self.node(), partition, taskQueue, environment.initialNodes());
+        failures = new FailureDetector(taskQueue);
+        replicas = new ReplicaIndex(environment.routes(), listener::placed);
+        MemDsFeed.Sender sender =
+                new MemDsFeed.Sender(
                         self,
                         term,
                         this::newCallId,
-                        surroundings.send(),
+                        environment.send(),
                         records::level,
-                        surroundings.periods().roundTripNanos());
+                        environment.periods().roundTripNanos());
         feed =
                 new MemDsFeed(
-                        voice, agenda, failures, surroundings.routes(), surroundings.founders());
+                        sender,
+                        taskQueue,
+                        failures,
+                        environment.routes(),
+                        environment.initialNodes());
     }
 
     // ---- Time and messages
 
     public long nowNanos() {
-        return agenda.nowNanos();
+        return taskQueue.nowNanos();
     }
 
     public long wallMillis() {
-        return surroundings.clock().wallMillis();
+        return environment.clock().wallMillis();
     }
 
     /** Returns the time of something past, or zero if a clock that was far ahead has given it. */
@@ -144,36 +149,36 @@ public final class AdminContext {
     }
 
     public static long pastMillis(long millis, long wallMillis) {
-        return TimeUnit.MILLISECONDS.toMicros(millis - wallMillis) > Dating.SHORT_JUMP_MICROS
+        return TimeUnit.MILLISECONDS.toMicros(millis - wallMillis) > TimeRecord.SHORT_JUMP_MICROS
                 ? 0
                 : millis;
     }
 
     /** Runs the action after the current step. */
     public void next(Runnable action) {
-        agenda.next(action);
+        taskQueue.next(action);
     }
 
     public void after(long nanos, Runnable action) {
-        agenda.after(nanos, action);
+        taskQueue.after(nanos, action);
     }
 
     public long newCallId() {
-        return surroundings.clock().newCallId();
+        return environment.clock().newCallId();
     }
 
     public void send(Address to, Message message) {
-        surroundings.send().accept(new Envelope(surroundings.self(), to, message));
+        environment.send().accept(new Envelope(environment.self(), to, message));
     }
 
     // ---- Shared parts
 
     public AdminHost host() {
-        return surroundings.host();
+        return environment.host();
     }
 
     public AdminPeriods periods() {
-        return surroundings.periods();
+        return environment.periods();
     }
 
     public SystemPartition partition() {
@@ -188,8 +193,8 @@ public final class AdminContext {
         return records.tables();
     }
 
-    public TaskQueue tasks() {
-        return records.tasks();
+    public ChangeQueue changeQueue() {
+        return records.changeQueue();
     }
 
     public MemDsFeed feed() {
@@ -205,23 +210,23 @@ public final class AdminContext {
     }
 
     public KnownReports<GroupRoute> routes() {
-        return surroundings.routes();
+        return environment.routes();
     }
 
     public KnownReports<GroupProgress> progress() {
-        return surroundings.progress();
+        return environment.progress();
     }
 
-    public Descriptions descriptions() {
-        return surroundings.descriptions();
+    public TableDescriptions descriptions() {
+        return environment.descriptions();
     }
 
     public UsagePoll usage() {
         return usage;
     }
 
-    public Journal journal() {
-        return journal;
+    public EventLog eventLog() {
+        return eventLog;
     }
 
     /** Returns the throttling that is in force, by the records and this node's configuration. */
@@ -261,7 +266,7 @@ public final class AdminContext {
 
     /** Answers the clients that still wait, because the tenure ends. */
     public void end() {
-        tasks().abandon();
+        changeQueue().abandon();
         while (!unanswered.isEmpty()) {
             unanswered.pollFirstEntry().getValue().accept(NOT_LEADER);
         }
@@ -270,13 +275,13 @@ public final class AdminContext {
     /**
      * Queues a client's change, or refuses it if the leadership is in doubt or the queue is full.
      */
-    public void submit(TaskQueue.Task task, Consumer<AdminResponse> reply) {
+    public void submit(ChangeQueue.Task task, Consumer<AdminResponse> reply) {
         if (records.isInDoubt()) {
             reply.accept(NOT_LEADER);
-        } else if (tasks().queued() >= QUEUED_MAX) {
+        } else if (changeQueue().queued() >= QUEUED_MAX) {
             reply.accept(new AdminResponse.Failed(AdminErrors.RATE_EXCEEDED));
         } else {
-            tasks().submit(task);
+            changeQueue().submit(task);
         }
     }
 
@@ -290,7 +295,7 @@ public final class AdminContext {
      */
     public void change(
             TableId table, Function<TableRecord, Optional<TableRecord>> change, Runnable done) {
-        tasks().submit(new ChangeTask(this, table, change, done));
+        changeQueue().submit(new ChangeTask(this, table, change, done));
     }
 
     /** Tells the features that the current task has written this record. */
@@ -308,7 +313,7 @@ public final class AdminContext {
     /** Tells the features that the current task has read or written the list of nodes. */
     public void nodesChanged() {
         NodeList nodes = records.nodes();
-        feed.become(nodes.nodes());
+        feed.setNodes(nodes.nodes());
         listener.nodesChanged(nodes);
         nodes.nodes().forEach(node -> names.putLast(node.node(), node.name()));
         while (names.size() > NAMES_MAX) {

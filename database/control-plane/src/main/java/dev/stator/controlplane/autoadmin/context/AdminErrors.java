@@ -24,11 +24,11 @@ public final class AdminErrors {
             new ApiError.InternalServerError(
                     "The outcome of the change is not known: it may have been done, or may still"
                             + " be done.");
-    public static final ApiError MEMBERS_STAY =
+    public static final ApiError NO_DRAINING_YET =
             new ApiError.Validation(
                     "Nodes cannot be drained before all nodes of the cluster run a version of Stator"
                             + " that can");
-    public static final ApiError NODES_STAY =
+    public static final ApiError NO_NODE_CHANGES_YET =
             new ApiError.Validation(
                     "Nodes cannot join or be removed before all nodes of the cluster run a version of"
                             + " Stator that can");
@@ -83,7 +83,7 @@ public final class AdminErrors {
     }
 
     /** Returns the refusal to lose the last node with these roles, which every cluster needs. */
-    public static ApiError onlyOne(String name, List<NodeRole> roles) {
+    public static ApiError onlyNodeWithRole(String name, List<NodeRole> roles) {
         return new ApiError.Validation(
                 "Node '%s' is the only one with the role %s: start another one with it first"
                         .formatted(name, new NodeRoles(roles)));
@@ -109,31 +109,32 @@ public final class AdminErrors {
      *
      * @param resource the table or stream, such as "table orders"
      * @param expected the revision that the request names
-     * @param present the stored revision; empty if the resource has no policy
+     * @param current the stored revision; empty if the resource has no policy
      */
-    static ApiError otherPolicy(String resource, String expected, Optional<String> present) {
+    static ApiError policyRevisionMismatch(
+            String resource, String expected, Optional<String> current) {
         String update = "Requested update for policy with revision id " + expected + ", but ";
-        String words;
-        if (present.isEmpty()) {
-            words = update + resource + " has no associated policy.";
+        String detail;
+        if (current.isEmpty()) {
+            detail = update + resource + " has no associated policy.";
         } else if (expected.equals("NO_POLICY")) {
-            words =
+            detail =
                     "Requested policy update expecting none to be present for "
                             + resource
                             + ", but a policy exists with revision id "
-                            + present.get()
+                            + current.get()
                             + ".";
         } else {
-            words =
+            detail =
                     update
                             + "the policy associated to target "
                             + resource
                             + " has revision id "
-                            + present.get()
+                            + current.get()
                             + ".";
         }
         return new ApiError.PolicyNotFound(
-                "Resource-based policy not found for the provided ResourceArn: " + words);
+                "Resource-based policy not found for the provided ResourceArn: " + detail);
     }
 
     /** Throws an {@link ApiException} if the table is being created or deleted. */

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /** The port to the process that runs auto-admin. Its methods must not call auto-admin back. */
 public interface AdminHost {
     /** Called once for each table whose settings name a key for encryption at rest. */
-    void keyNamed(TableDescriptor table);
+    void encryptionKeyNamed(TableDescriptor table);
 
     /** Returns the highest feature level that every node of the cluster currently offers. */
     int offeredLevel();
@@ -33,7 +33,7 @@ public interface AdminHost {
     void throttlingKnown(ThrottlingSetting setting);
 
     /** Called with the text of each cluster event, for the process's log. */
-    void happened(String event);
+    void logEvent(String event);
 
     /** Called when a group that this node leads has a new leader or new members. */
     void groupChanged(GroupRoute before, GroupRoute after);
@@ -63,7 +63,7 @@ public interface AdminHost {
      * Returns whether the archive can settle the present moment on demand, because all nodes have
      * one clock.
      */
-    boolean settlesAtOnce();
+    boolean canFlushToNow();
 
     /** Returns the worker that runs the jobs while this auto-admin leads. */
     JobWorker jobWorker();

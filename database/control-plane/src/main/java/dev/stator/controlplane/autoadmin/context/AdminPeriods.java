@@ -7,18 +7,18 @@ import java.util.concurrent.TimeUnit;
  *
  * @param routerCacheNanos how long a router may still use a table's old state after every MemDS
  *     node knows the new one; zero if MemDS notifies all routers
- * @param standInAfterNanos how long a node is away before log replicas stand in for its replicas
+ * @param logReplicaAfterNanos how long a node is away before log replicas stand in for its replicas
  * @param replaceAfterNanos how long a node is away before its replicas move permanently
  * @param roundTripNanos the longest round trip between two zones; zero if they are near each other
  */
 public record AdminPeriods(
         long routerCacheNanos,
         StreamPeriods streams,
-        long standInAfterNanos,
+        long logReplicaAfterNanos,
         long replaceAfterNanos,
         long roundTripNanos) {
     /** The default is longer than most restarts of a process. */
-    private static final long STAND_IN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long LOG_REPLICA_AFTER_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /** The default leaves time to reboot a machine. */
     private static final long REPLACE_AFTER_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -27,23 +27,23 @@ public record AdminPeriods(
         return new AdminPeriods(
                 routerCacheNanos,
                 StreamPeriods.DEFAULT,
-                STAND_IN_AFTER_NANOS,
+                LOG_REPLICA_AFTER_NANOS,
                 REPLACE_AFTER_NANOS,
                 0);
     }
 
-    public AdminPeriods withAbsence(long standInNanos, long replaceNanos) {
+    public AdminPeriods withDownTimeouts(long logReplicaNanos, long replaceNanos) {
         return new AdminPeriods(
-                routerCacheNanos, streams, standInNanos, replaceNanos, roundTripNanos);
+                routerCacheNanos, streams, logReplicaNanos, replaceNanos, roundTripNanos);
     }
 
     public AdminPeriods withStreams(StreamPeriods periods) {
         return new AdminPeriods(
-                routerCacheNanos, periods, standInAfterNanos, replaceAfterNanos, roundTripNanos);
+                routerCacheNanos, periods, logReplicaAfterNanos, replaceAfterNanos, roundTripNanos);
     }
 
     public AdminPeriods withRoundTrip(long nanos) {
         return new AdminPeriods(
-                routerCacheNanos, streams, standInAfterNanos, replaceAfterNanos, nanos);
+                routerCacheNanos, streams, logReplicaAfterNanos, replaceAfterNanos, nanos);
     }
 }

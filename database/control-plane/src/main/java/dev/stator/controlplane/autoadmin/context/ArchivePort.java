@@ -20,19 +20,19 @@ public interface ArchivePort {
     boolean archivesAll();
 
     /** Returns where the archive lies, for operators. */
-    String location();
+    String displayLocation();
 
     /**
      * Returns the archive's place by a name that holds under any later configuration, and then
      * other places in which this node may have earlier epochs.
      */
-    List<String> places();
+    List<String> locations();
 
     /** Returns the identifier of the key that encrypts new objects; empty without one. */
     String keyId();
 
     /** Gives the node's spool its orders. */
-    void obey(ArchiveOrders orders);
+    void apply(ArchiveOrders orders);
 
     /** Returns the present state of the node's spool. */
     ArchiveReport report();
@@ -44,7 +44,7 @@ public interface ArchivePort {
     void assign(ArchiveAssignment assignment);
 
     /** Stops the archivist, because the tenure has ended. */
-    void dismiss();
+    void stopArchiver();
 
     /** Returns what the archivist has last told; empty before its first step. */
     Optional<ArchiveStatus> status();

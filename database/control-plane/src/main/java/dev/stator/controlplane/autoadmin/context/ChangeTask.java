@@ -1,14 +1,14 @@
 package dev.stator.controlplane.autoadmin.context;
 
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
 import dev.stator.model.table.TableId;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Changes a table's record on auto-admin's own behalf. After a conflict it reloads and retries. */
-final class ChangeTask implements TaskQueue.Task {
+final class ChangeTask implements ChangeQueue.Task {
     private final AdminContext context;
     private final TableId table;
     private final Function<TableRecord, Optional<TableRecord>> change;
@@ -48,6 +48,6 @@ final class ChangeTask implements TaskQueue.Task {
 
     private void end() {
         done.run();
-        context.tasks().finished();
+        context.changeQueue().finished();
     }
 }

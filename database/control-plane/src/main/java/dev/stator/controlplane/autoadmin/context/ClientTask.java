@@ -1,10 +1,10 @@
 package dev.stator.controlplane.autoadmin.context;
 
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.ClusterRecords;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
 import dev.stator.controlplane.autoadmin.records.TableRecords;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -17,12 +17,12 @@ import java.util.function.Consumer;
  * A change that a client has requested. The task decides on the records as they are when its turn
  * comes. If its write meets a conflict, it reloads the records and decides again.
  */
-public abstract class ClientTask implements TaskQueue.Task {
+public abstract class ClientTask implements ChangeQueue.Task {
     /**
      * How long a change may wait for its turn. This is far enough below a router's deadline that
      * the client learns in time whether the change was written.
      */
-    static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+    static final long QUEUED_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
     private final AdminContext context;
     private final Consumer<AdminResponse> reply;
@@ -59,7 +59,7 @@ public abstract class ClientTask implements TaskQueue.Task {
      */
     protected boolean beginWriting() {
         if (answered) {
-            context.tasks().finished();
+            context.changeQueue().finished();
             return false;
         }
         writing = true;
@@ -90,7 +90,7 @@ public abstract class ClientTask implements TaskQueue.Task {
 
     protected void end(AdminResponse response) {
         answer(response);
-        context.tasks().finished();
+        context.changeQueue().finished();
     }
 
     private void answer(AdminResponse response) {
@@ -114,7 +114,7 @@ public abstract class ClientTask implements TaskQueue.Task {
             case DONE -> {
                 context.changed(record);
                 answerWhenInEffect(record.id(), () -> answer(answer));
-                context.tasks().finished();
+                context.changeQueue().finished();
             }
             case CONFLICT, REFUSED, UNKNOWN -> notCommitted(commit);
         }
@@ -139,7 +139,7 @@ public abstract class ClientTask implements TaskQueue.Task {
     }
 
     @Override
-    public boolean turnAway() {
+    public boolean redirect() {
         if (!writing) {
             answer(new AdminResponse.NotLeader(Optional.empty()));
         }
@@ -147,8 +147,8 @@ public abstract class ClientTask implements TaskQueue.Task {
     }
 
     @Override
-    public boolean turnAwayIfLate() {
-        boolean isLate = !writing && context.nowNanos() - arrivedNanos >= TURN_NANOS_MAX;
+    public boolean rejectIfLate() {
+        boolean isLate = !writing && context.nowNanos() - arrivedNanos >= QUEUED_NANOS_MAX;
         if (isLate) {
             answer(new AdminResponse.Failed(AdminErrors.RATE_EXCEEDED));
         }

@@ -2,12 +2,12 @@ package dev.stator.controlplane.autoadmin.context;
 
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.admin.TenureEnd;
+import dev.stator.protocol.admin.TermEnd;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,29 +18,30 @@ import java.util.Set;
  *
  * @param contents empty until a store has answered
  * @param error why the check does not get on; that says nothing about the objects
- * @param demandServed the last demand after which all objects were read
+ * @param servedRequest the last demand after which all objects were read
  */
-public record EpochCheck(Optional<Contents> contents, String error, long demandServed) {
+public record EpochCheck(Optional<Contents> contents, String error, long servedRequest) {
     public static final EpochCheck NONE = new EpochCheck(Optional.empty(), "", 0);
 
     /**
      * @param cluster empty for the own one
      */
     public record Id(String cluster, long epoch) {
-        public static Id of(TableMoment moment) {
-            return new Id(moment.old().map(OldEpoch::cluster).orElse(""), moment.epoch());
+        public static Id of(RestorePoint restorePoint) {
+            return new Id(
+                    restorePoint.old().map(OldEpoch::cluster).orElse(""), restorePoint.epoch());
         }
     }
 
     /**
      * Asks for the check of an epoch.
      *
-     * @param places where it may lie, the preferred one first
+     * @param locations where it may lie, the preferred one first
      * @param manifest the first place with this manifest or a later one counts; without such a
      *     place, or with zero, the one with the latest manifest
      * @param pins the moments of its backups
      */
-    public record Order(Id id, List<String> places, long manifest, List<Pin> pins) {}
+    public record Order(Id id, List<String> locations, long manifest, List<Pin> pins) {}
 
     /** What the places have of the epoch. */
     public sealed interface Contents {}
@@ -61,7 +62,7 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
             List<Loss> losses,
             Map<Pin, String> pins,
             Set<Pin> absentPins,
-            List<TenureEnd> ends)
+            List<TermEnd> ends)
             implements Contents {}
 
     public Optional<Found> found() {
@@ -70,7 +71,7 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
 
     /** Takes the error for the loss of the whole epoch. */
     public EpochCheck asMissing() {
-        return new EpochCheck(Optional.of(new Missing(error)), error, demandServed);
+        return new EpochCheck(Optional.of(new Missing(error)), error, servedRequest);
     }
 
     /** Returns whether every object was read, or is known to be missing. */

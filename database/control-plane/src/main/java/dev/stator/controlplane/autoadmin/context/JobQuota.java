@@ -17,17 +17,17 @@ public enum JobQuota {
     EXPORTS(16, "exports can be in progress at once");
 
     /** So many accounts can use their whole quota at once. */
-    private static final int WHOLE_QUOTAS = 4;
+    private static final int FULL_QUOTAS = 4;
 
     /** What an account may have while the cluster is crowded. */
-    private static final int CROWDED_MAX = 2;
+    private static final int RESERVE_JOBS_MAX = 2;
 
     private final int perAccount;
-    private final String words;
+    private final String description;
 
-    JobQuota(int perAccount, String words) {
+    JobQuota(int perAccount, String description) {
         this.perAccount = perAccount;
-        this.words = words;
+        this.description = description;
     }
 
     public int perAccount() {
@@ -38,20 +38,24 @@ public enum JobQuota {
      * Returns why one more job cannot begin.
      *
      * @param unfinished the account of each unfinished job
-     * @param asker the account whose key asks; empty for an operator
+     * @param requester the account whose key asks; empty for an operator
      */
-    public Optional<ApiError> refusal(List<String> unfinished, Optional<String> asker, int level) {
+    public Optional<ApiError> refusal(
+            List<String> unfinished, Optional<String> requester, int level) {
         int own =
                 level < FeatureLevel.JOB_BOUNDS
                         ? unfinished.size()
-                        : asker.map(account -> Collections.frequency(unfinished, account))
+                        : requester
+                                .map(account -> Collections.frequency(unfinished, account))
                                 .orElse(0);
         if (own >= perAccount) {
             return exceeded(perAccount, "");
         }
         int clusterMax =
                 perAccount
-                        * (WHOLE_QUOTAS + (own < CROWDED_MAX ? 1 : 0) + (asker.isEmpty() ? 1 : 0));
+                        * (FULL_QUOTAS
+                                + (own < RESERVE_JOBS_MAX ? 1 : 0)
+                                + (requester.isEmpty() ? 1 : 0));
         return unfinished.size() < clusterMax
                 ? Optional.empty()
                 : exceeded(clusterMax, " in the whole cluster");
@@ -60,6 +64,6 @@ public enum JobQuota {
     private Optional<ApiError> exceeded(int count, String where) {
         return Optional.of(
                 new ApiError.LimitExceeded(
-                        "Subscriber limit exceeded: Only " + count + " " + words + where));
+                        "Subscriber limit exceeded: Only " + count + " " + description + where));
     }
 }

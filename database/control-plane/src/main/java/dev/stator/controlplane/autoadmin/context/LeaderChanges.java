@@ -10,44 +10,45 @@ import java.util.List;
  * the next one to lead can report the changes that came with its predecessor's failure.
  */
 public final class LeaderChanges {
-    private final GatheredGroups<Change> changes = new GatheredGroups<>();
+    private final GroupEventBatcher<LeaderChange> changes = new GroupEventBatcher<>();
 
     /** What the new leader's report shows about the cause. */
-    private enum Sign {
+    private enum Cause {
         LEFT_THE_GROUP,
-        FIRST_MEMBER_LEADS,
+        PREFERRED_LEADER_LEADS,
         NONE
     }
 
-    private record Change(NodeId from, NodeId to, Sign sign) {}
+    private record LeaderChange(NodeId from, NodeId to, Cause cause) {}
 
     public void note(GroupRoute before, GroupRoute after, long nowNanos) {
         if (!before.leader().equals(after.leader())) {
-            Change change =
-                    new Change(before.leader(), after.leader(), sign(before.leader(), after));
+            LeaderChange change =
+                    new LeaderChange(
+                            before.leader(), after.leader(), cause(before.leader(), after));
             changes.add(change, after.group(), nowNanos);
         }
     }
 
-    private static Sign sign(NodeId from, GroupRoute after) {
+    private static Cause cause(NodeId from, GroupRoute after) {
         List<NodeId> members = after.members().stream().map(Member::node).toList();
         if (!members.contains(from)) {
-            return Sign.LEFT_THE_GROUP;
+            return Cause.LEFT_THE_GROUP;
         }
-        return members.indexOf(after.leader()) == 0 ? Sign.FIRST_MEMBER_LEADS : Sign.NONE;
+        return members.indexOf(after.leader()) == 0 ? Cause.PREFERRED_LEADER_LEADS : Cause.NONE;
     }
 
     /** Writes the changes whose period of collection is over into the journal. */
-    public void tell(AdminContext context) {
-        for (GatheredGroups.Gathered<Change> due : changes.takeDue(context.nowNanos())) {
-            Change change = due.cause();
+    public void log(AdminContext context) {
+        for (GroupEventBatcher.Batch<LeaderChange> due : changes.takeDue(context.nowNanos())) {
+            LeaderChange change = due.cause();
             String text =
                     "node '%s' leads in place of node '%s', %s"
                             .formatted(
                                     context.name(change.to()),
                                     context.name(change.from()),
                                     reason(change, context));
-            context.journal().note(due.groups(), text, due.sinceNanos());
+            context.eventLog().log(due.groups(), text, due.sinceNanos());
         }
     }
 
@@ -56,13 +57,13 @@ public final class LeaderChanges {
         changes.takeDue(nowNanos);
     }
 
-    private static String reason(Change change, AdminContext context) {
-        if (context.failures().isAway(change.from())) {
+    private static String reason(LeaderChange change, AdminContext context) {
+        if (context.failures().isDown(change.from())) {
             return "which is down";
         }
-        return switch (change.sign()) {
+        return switch (change.cause()) {
             case LEFT_THE_GROUP -> "whose replica has moved";
-            case FIRST_MEMBER_LEADS -> "as the preferred leader";
+            case PREFERRED_LEADER_LEADS -> "as the preferred leader";
             case NONE -> "which has stepped down";
         };
     }

@@ -14,39 +14,39 @@ import java.util.Map;
  */
 public interface OldArchivePort {
     /** Returns how far the query has come, and begins it if it is new. It does not block. */
-    Survey survey(Query query);
+    QueryState poll(Query query);
 
     /**
      * Has these epochs checked from now on, and no others, and returns what is known of them. It
      * does not block.
      *
-     * @param demand each change asks for a check of all objects at once
+     * @param checkRequest each change asks for a check of all objects at once
      */
-    Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand);
+    Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long checkRequest);
 
     /** The state of a query. */
-    sealed interface Survey {}
+    sealed interface QueryState {}
 
-    record Reading(String progress) implements Survey {}
+    record Reading(String progress) implements QueryState {}
 
-    record Failed(String reason) implements Survey {}
+    record Failed(String reason) implements QueryState {}
 
     /** What can be restored, and what cannot: the tables, then the backups. */
-    record Plan(Summary summary, List<Planned> entries) implements Survey {
+    record Plan(Summary summary, List<PlanEntry> entries) implements QueryState {
         public Plan {
             entries = List.copyOf(entries);
         }
     }
 
     /** An entry of a plan, with the old cluster's record. */
-    sealed interface Planned {
+    sealed interface PlanEntry {
         Entry entry();
     }
 
-    record OldTable(Entry entry, TableRecord record) implements Planned {}
+    record OldTable(Entry entry, TableRecord record) implements PlanEntry {}
 
     /**
      * @param backup as the new cluster stores it, if the entry is ready
      */
-    record OldBackup(Entry entry, Backup backup) implements Planned {}
+    record OldBackup(Entry entry, Backup backup) implements PlanEntry {}
 }

@@ -24,24 +24,25 @@ public record PolicyChange(Optional<String> wanted, Optional<String> expectedRev
      * @param resource as messages name it, such as "table orders"
      * @throws ApiException if they differ
      */
-    public void check(@Nullable ResourcePolicy present, String resource) {
-        Optional<String> revisionId = ResourcePolicy.presentRevisionId(present);
+    public void check(@Nullable ResourcePolicy current, String resource) {
+        Optional<String> revisionId = ResourcePolicy.presentRevisionId(current);
         if (expectedRevisionId.isPresent()
                 && !expectedRevisionId.get().equals(revisionId.orElse(NO_POLICY))) {
             throw new ApiException(
-                    AdminErrors.otherPolicy(resource, expectedRevisionId.get(), revisionId));
+                    AdminErrors.policyRevisionMismatch(
+                            resource, expectedRevisionId.get(), revisionId));
         }
     }
 
     /** Returns the policy after the change; empty if the present one is already as requested. */
     public Optional<ResourcePolicy> appliedTo(
-            @Nullable ResourcePolicy present, long nowMillis, int level) {
+            @Nullable ResourcePolicy current, long nowMillis, int level) {
         boolean isEvaluated = level >= FeatureLevel.POLICIES;
-        if (Objects.equals(present == null ? null : present.document(), wanted.orElse(null))
-                && !(isEvaluated && ResourcePolicy.isIgnored(present))) {
+        if (Objects.equals(current == null ? null : current.document(), wanted.orElse(null))
+                && !(isEvaluated && ResourcePolicy.isIgnored(current))) {
             return Optional.empty();
         }
-        long revision = Math.max(nowMillis, present == null ? 1 : present.revision() + 1);
+        long revision = Math.max(nowMillis, current == null ? 1 : current.revision() + 1);
         return Optional.of(new ResourcePolicy(wanted.orElse(null), revision, isEvaluated));
     }
 
@@ -51,9 +52,10 @@ public record PolicyChange(Optional<String> wanted, Optional<String> expectedRev
      * @param changed the result of {@link #appliedTo}
      */
     public AdminResponse answer(
-            @Nullable ResourcePolicy present, Optional<ResourcePolicy> changed) {
-        ResourcePolicy told = wanted.isPresent() && changed.isPresent() ? changed.get() : present;
+            @Nullable ResourcePolicy current, Optional<ResourcePolicy> changed) {
+        ResourcePolicy reported =
+                wanted.isPresent() && changed.isPresent() ? changed.get() : current;
         return new AdminResponse.Policy(
-                wanted, Optional.ofNullable(told).map(ResourcePolicy::revisionId));
+                wanted, Optional.ofNullable(reported).map(ResourcePolicy::revisionId));
     }
 }

@@ -1,10 +1,10 @@
 package dev.stator.controlplane.autoadmin.context;
 
-import dev.stator.controlplane.autoadmin.reports.Headroom;
+import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.MetadataMessage.AskUsage;
-import dev.stator.protocol.messages.MetadataMessage.UsageTold;
+import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeUsage;
 import dev.stator.replication.NodeId;
@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
  * dated by its question, and a stale one is ignored.
  */
 public final class UsagePoll {
-    static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final AdminContext context;
 
     /** The recent rounds of questions, by their call identifiers. */
-    private final NavigableMap<Long, Round> rounds = new TreeMap<>();
+    private final NavigableMap<Long, UsageRound> rounds = new TreeMap<>();
 
-    private record Round(long askedNanos, Map<NodeId, NodeUsage> answers) {}
+    private record UsageRound(long askedNanos, Map<NodeId, NodeUsage> answers) {}
 
     UsagePoll(AdminContext context) {
         this.context = context;
@@ -36,10 +36,10 @@ public final class UsagePoll {
     public void tick() {
         rounds.values().removeIf(round -> ageNanos(round) >= FRESH_NANOS);
         boolean isDue =
-                rounds.isEmpty() || ageNanos(rounds.lastEntry().getValue()) >= ASK_EVERY_NANOS;
+                rounds.isEmpty() || ageNanos(rounds.lastEntry().getValue()) >= INTERVAL_NANOS;
         if (isDue && isKnownToNodes()) {
             long callId = context.newCallId();
-            rounds.put(callId, new Round(context.nowNanos(), new HashMap<>()));
+            rounds.put(callId, new UsageRound(context.nowNanos(), new HashMap<>()));
             for (ClusterNode node : context.records().nodes().nodes()) {
                 if (node.roles().hostReplicas()) {
                     context.send(Address.admin(node.node()), new AskUsage(callId));
@@ -48,29 +48,29 @@ public final class UsagePoll {
         }
     }
 
-    public void told(NodeId node, UsageTold answer) {
-        Round round = rounds.get(answer.callId());
+    public void onResponse(NodeId node, UsageReported answer) {
+        UsageRound round = rounds.get(answer.callId());
         if (round != null) {
             round.answers().put(node, answer.usage());
         }
     }
 
     /** Returns the headroom according to each node's latest answer. */
-    public Headroom headroom() {
+    public FreeCapacity freeCapacity() {
         Map<NodeId, NodeUsage> latest = new HashMap<>();
-        for (Round round : rounds.values()) {
+        for (UsageRound round : rounds.values()) {
             if (ageNanos(round) < FRESH_NANOS) {
                 latest.putAll(round.answers());
             }
         }
-        return isKnownToNodes() ? new Headroom(latest, true) : Headroom.UNASKED;
+        return isKnownToNodes() ? new FreeCapacity(latest, true) : FreeCapacity.NOT_POLLED;
     }
 
     private boolean isKnownToNodes() {
         return context.records().level() >= FeatureLevel.PLACEMENT;
     }
 
-    private long ageNanos(Round round) {
+    private long ageNanos(UsageRound round) {
         return context.nowNanos() - round.askedNanos();
     }
 }

@@ -9,7 +9,7 @@ import dev.stator.controlplane.autoadmin.context.AdminErrors;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort.Plan;
-import dev.stator.controlplane.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.controlplane.autoadmin.context.OldArchivePort.PlanEntry;
 import dev.stator.controlplane.autoadmin.records.ResourcePolicy;
 import dev.stator.controlplane.autoadmin.records.StreamResource;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
@@ -80,7 +80,7 @@ public final class DisasterAdmin {
         if (archives == null) {
             return new AdminResponse.Failed(NO_ARCHIVE);
         }
-        return switch (archives.survey(request.query())) {
+        return switch (archives.poll(request.query())) {
             case OldArchivePort.Reading(String progress) ->
                     new AdminResponse.ClusterPlan(new ClusterRestore.Reading(progress));
             case OldArchivePort.Failed(String reason) ->
@@ -101,22 +101,22 @@ public final class DisasterAdmin {
                         .subList(Math.clamp(first, 0, plan.entries().size()), plan.entries().size())
                         .stream()
                         .limit(ClusterRestore.PAGE_ENTRIES_MAX)
-                        .map(planned -> present(planned, plan.summary()))
+                        .map(planned -> currentState(planned, plan.summary()))
                         .toList());
     }
 
     /** Returns the entry in the state that it has in this cluster. */
-    private Entry present(Planned planned, Summary summary) {
+    private Entry currentState(PlanEntry planned, Summary summary) {
         Entry entry = planned.entry();
         return switch (planned) {
             case OldTable(var _, TableRecord old) ->
                     context.tables()
                             .find(entry.accountId(), entry.tableName())
-                            .map(found -> beside(entry, found.table(), restoreOf(old, summary)))
+                            .map(found -> compare(entry, found.table(), restoreOf(old, summary)))
                             .or(() -> attemptOf(entry))
                             .or(() -> failureOf(entry, summary))
                             .orElseGet(() -> withLostStream(entry, old));
-            case OldArchivePort.OldBackup(var _, Backup backup) -> present(entry, backup);
+            case OldArchivePort.OldBackup(var _, Backup backup) -> currentState(entry, backup);
         };
     }
 
@@ -138,7 +138,7 @@ public final class DisasterAdmin {
                         || ResourcePolicy.inEffect(stream.policy()).isPresent());
     }
 
-    private Entry present(Entry entry, Backup backup) {
+    private Entry currentState(Entry entry, Backup backup) {
         if (context.records().backups().find(backup.key()).isPresent()) {
             return entry.in(State.DONE, "");
         }
@@ -163,7 +163,7 @@ public final class DisasterAdmin {
     }
 
     /** Compares a table of the entry's name with the restore that the plan wants. */
-    private static Entry beside(Entry entry, TableDescriptor table, Restore wanted) {
+    private static Entry compare(Entry entry, TableDescriptor table, Restore wanted) {
         TableSettings.Restored restored = table.settings().restored();
         Restore running = table.settings().restore();
         Restore restore = running != null || restored == null ? running : restored.restore();
@@ -196,14 +196,14 @@ public final class DisasterAdmin {
 
     /** A job that has failed has deleted its table, so only the list of jobs tells of it. */
     private Optional<Entry> failureOf(Entry entry, Summary summary) {
-        Job.Subject subject =
+        Job.Definition subject =
                 new Job.Restoring(
                         entry.accountId(),
                         entry.tableName(),
                         entry.tableName(),
                         summary.atMillis());
         return context.records().jobs().jobs().reversed().stream()
-                .filter(job -> job.subject().equals(subject))
+                .filter(job -> job.definition().equals(subject))
                 .findFirst()
                 .filter(job -> entry.state() == State.READY && job.state() != Job.State.DONE)
                 .map(job ->
@@ -215,9 +215,9 @@ public final class DisasterAdmin {
     }
 
     private void begin(Plan plan, Set<String> keys) {
-        for (Planned planned : keys.isEmpty() ? List.<Planned>of() : plan.entries()) {
+        for (PlanEntry planned : keys.isEmpty() ? List.<PlanEntry>of() : plan.entries()) {
             if (keys.contains(planned.entry().key())) {
-                State state = present(planned, plan.summary()).state();
+                State state = currentState(planned, plan.summary()).state();
                 if (state == State.READY || state == State.FAILED) {
                     begin(planned, plan.summary());
                 }
@@ -225,7 +225,7 @@ public final class DisasterAdmin {
         }
     }
 
-    private void begin(Planned planned, Summary summary) {
+    private void begin(PlanEntry planned, Summary summary) {
         Entry entry = planned.entry();
         attempts.putLast(entry.key(), entry.in(State.RUNNING, ""));
         if (attempts.size() > ClusterRestore.NAMES_MAX) {
@@ -234,7 +234,7 @@ public final class DisasterAdmin {
         Consumer<AdminResponse> then =
                 response -> {
                     if (response instanceof AdminResponse.Failed(ApiError error)
-                            && !mayPass(error)) {
+                            && !isTransient(error)) {
                         attempts.replace(entry.key(), entry.in(State.FAILED, error.message()));
                     } else if (response instanceof AdminResponse.Failed
                             || response instanceof AdminResponse.NotLeader) {
@@ -248,12 +248,12 @@ public final class DisasterAdmin {
                 };
         switch (planned) {
             case OldTable(var _, TableRecord old) ->
-                    tables.createAgain(targetOf(old, summary), then);
+                    tables.createFromOldCluster(targetOf(old, summary), then);
             case OldArchivePort.OldBackup(var _, Backup backup) -> backups.adopt(backup, then);
         }
     }
 
-    private static boolean mayPass(ApiError error) {
+    private static boolean isTransient(ApiError error) {
         return error instanceof ApiError.Throttling
                 || error instanceof ApiError.InternalServerError
                 || error.equals(AdminErrors.TOO_MANY_CHANGING);
@@ -266,7 +266,7 @@ public final class DisasterAdmin {
         TableRecord target =
                 TableRecord.created(
                         table.withSettings(losesStream(old) ? settings.withStream(null) : settings),
-                        moved(old.policy(), name, name));
+                        restoredPolicy(old.policy(), name, name));
         if (settings.stream() == null
                 || context.records().level() < FeatureLevel.RESTORED_STREAMS) {
             return target;
@@ -275,7 +275,7 @@ public final class DisasterAdmin {
         return target.withNextStream(
                 new StreamResource(
                         stream.tags(),
-                        moved(stream.policy(), streamOf(old.table()), streamOf(table))));
+                        restoredPolicy(stream.policy(), streamOf(old.table()), streamOf(table))));
     }
 
     private static Name streamOf(TableDescriptor table) {
@@ -285,7 +285,8 @@ public final class DisasterAdmin {
     }
 
     /** The policy is evaluated only if it was in the old cluster. */
-    private @Nullable ResourcePolicy moved(@Nullable ResourcePolicy old, Name from, Name to) {
+    private @Nullable ResourcePolicy restoredPolicy(
+            @Nullable ResourcePolicy old, Name from, Name to) {
         String document = old == null ? null : old.document();
         if (old == null || document == null) {
             return null;

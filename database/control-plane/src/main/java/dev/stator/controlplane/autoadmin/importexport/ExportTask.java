@@ -9,21 +9,21 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Begins an export (API reference, ExportTableToPointInTime). */
-final class ExportTask extends StartTask {
+final class ExportTask extends ImportExportTask {
 
-    private final AdminRequest.StartTransfer request;
+    private final AdminRequest.StartImportExport request;
     private final ExportTimes times;
 
     ExportTask(
             AdminContext context,
-            AdminRequest.StartTransfer request,
+            AdminRequest.StartImportExport request,
             ExportTimes times,
             Consumer<AdminResponse> reply) {
         super(context, request, reply);
@@ -33,16 +33,18 @@ final class ExportTask extends StartTask {
 
     @Override
     void decide() {
-        Optional<AdminResponse> repeated = repeated(context(), request);
-        if (repeated.isPresent()) {
-            endUnchanged(repeated.get());
+        Optional<AdminResponse> retryAnswer = answerToRetry(context(), request);
+        if (retryAnswer.isPresent()) {
+            endUnchanged(retryAnswer.get());
             return;
         }
         Counters counters = records().counters();
         long atMillis =
-                ((TransferSpec.Export) request.spec()).atMillis().orElse(context().wallMillis());
-        Transfer asked = recordOf(counters.nextTable(), request.table(), atMillis);
-        Transfer export = times.meant(asked, request.table());
+                ((ImportExportSpec.Export) request.spec())
+                        .atMillis()
+                        .orElse(context().wallMillis());
+        ImportExport asked = recordOf(counters.nextTable(), request.table(), atMillis);
+        ImportExport export = times.adjusted(asked, request.table());
         Optional<ApiError> refusal = refusal(asked, export);
         if (refusal.isPresent()) {
             fail(refusal.get());
@@ -60,15 +62,15 @@ final class ExportTask extends StartTask {
                         });
     }
 
-    private Optional<ApiError> refusal(Transfer asked, Transfer export) {
+    private Optional<ApiError> refusal(ImportExport asked, ImportExport export) {
         TableRecord source = tables().find(export.table().id()).orElse(null);
         if (source == null || source.status() == TableStatus.DELETING) {
             return Optional.of(
                     new ApiError.TableNotFound("Table not found: " + export.table().name()));
         }
         List<String> unfinished =
-                records().transfers().unfinished().stream()
-                        .filter(other -> other.spec().kind() == TransferSpec.Kind.EXPORT)
+                records().importExports().unfinished().stream()
+                        .filter(other -> other.spec().kind() == ImportExportSpec.Kind.EXPORT)
                         .map(other -> other.table().accountId())
                         .toList();
         return times.refusal(asked, export, source.table())

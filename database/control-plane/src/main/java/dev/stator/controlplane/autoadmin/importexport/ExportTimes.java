@@ -6,8 +6,8 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +34,7 @@ final class ExportTimes {
     /**
      * Returns the export with the moments that its client means by the earliest restorable time.
      */
-    Transfer meant(Transfer asked, TableDescriptor table) {
+    ImportExport adjusted(ImportExport asked, TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
         if (recovery == null || refusal(asked, asked, table).isEmpty()) {
             return asked;
@@ -47,21 +47,21 @@ final class ExportTimes {
                                         TimeUnit.MICROSECONDS.toMillis(window.earliestMicros()))
                                 .orElse(0L));
         // Where the window was cut, an earlier export may end at the time that is asked for.
-        boolean isCut = earliest > recovery.sinceMillis();
+        boolean isTruncated = earliest > recovery.sinceMillis();
         return asked.reading(
-                ((TransferSpec.Export) asked.spec())
-                        .from(millis -> isCut ? millis : meantFrom(millis, earliest)),
+                ((ImportExportSpec.Export) asked.spec())
+                        .from(millis -> isTruncated ? millis : adjustedFrom(millis, earliest)),
                 PointInTimeRecovery.meantMillis(asked.atMillis(), earliest));
     }
 
     /** The earliest moment includes its millisecond, so the changes since begin with the next. */
-    static long meantFrom(long askedMillis, long earliestMillis) {
+    static long adjustedFrom(long askedMillis, long earliestMillis) {
         return PointInTimeRecovery.meantMillis(askedMillis, earliestMillis) == earliestMillis
                 ? earliestMillis + 1
                 : askedMillis;
     }
 
-    Optional<ApiError> refusal(Transfer asked, Transfer export, TableDescriptor table) {
+    Optional<ApiError> refusal(ImportExport asked, ImportExport export, TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
         if (recovery == null) {
             return Optional.of(
@@ -70,27 +70,28 @@ final class ExportTimes {
                                     + table.name()
                                     + "'"));
         }
-        Optional<TransferSpec.Increment> increment =
-                ((TransferSpec.Export) export.spec()).increment();
+        Optional<ImportExportSpec.Increment> increment =
+                ((ImportExportSpec.Export) export.spec()).increment();
         long firstMillis =
-                increment.map(TransferSpec.Increment::fromMillis).orElse(export.atMillis());
-        return ((TransferSpec.Export) asked.spec())
+                increment.map(ImportExportSpec.Increment::fromMillis).orElse(export.atMillis());
+        return ((ImportExportSpec.Export) asked.spec())
                 .increment()
                 .flatMap(given ->
-                        ofPeriod(
+                        periodError(
                                 firstMillis,
                                 export.atMillis(),
                                 asked.atMillis() - given.fromMillis(),
                                 table))
-                .or(() -> ofSetting(firstMillis, export.atMillis(), recovery))
+                .or(() -> settingError(firstMillis, export.atMillis(), recovery))
                 .or(() ->
-                        archive.restorable(table.id()).flatMap(window -> ofWindow(export, window)))
+                        archive.restorable(table.id())
+                                .flatMap(window -> windowError(export, window)))
                 .or(() -> archive.aheadOfClock(table.id()).map(INVALID::concat))
                 .<ApiError>map(ApiError.InvalidExportTime::new)
-                .or(() -> lackOfWindow(export, table));
+                .or(() -> noWindowError(export, table));
     }
 
-    private Optional<String> ofPeriod(
+    private Optional<String> periodError(
             long fromMillis, long toMillis, long askedMillis, TableDescriptor table) {
         long createdMillis = context.pastMillis(table.identity().createdAtMillis());
         long millisMin = context.host().incrementMillisMin();
@@ -116,7 +117,7 @@ final class ExportTimes {
                 : Optional.empty();
     }
 
-    private Optional<String> ofSetting(
+    private Optional<String> settingError(
             long firstMillis, long lastMillis, PointInTimeRecovery recovery) {
         long earliestMillis = archive.earliestMillis(recovery);
         return firstMillis < earliestMillis || lastMillis > context.wallMillis()
@@ -129,8 +130,8 @@ final class ExportTimes {
                 : Optional.empty();
     }
 
-    private Optional<String> ofWindow(Transfer export, ArchiveStatus.Window window) {
-        return export.moments().stream()
+    private Optional<String> windowError(ImportExport export, ArchiveStatus.Window window) {
+        return export.pointsInTime().stream()
                 .filter(micros -> !archive.isReading(micros))
                 .filter(micros ->
                         micros < window.earliestMicros()
@@ -143,7 +144,7 @@ final class ExportTimes {
                                 + archive.causeOfLoss(window.table(), micros));
     }
 
-    private Optional<ApiError> lackOfWindow(Transfer export, TableDescriptor table) {
+    private Optional<ApiError> noWindowError(ImportExport export, TableDescriptor table) {
         if (archive.window(table.id()).isPresent()
                 || archive.restorable(table.id())
                         .filter(window -> window.contains(export.atMicros()))

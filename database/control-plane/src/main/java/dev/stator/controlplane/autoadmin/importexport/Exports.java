@@ -2,11 +2,11 @@ package dev.stator.controlplane.autoadmin.importexport;
 
 import dev.stator.controlplane.autoadmin.archive.ArchiveAdmin;
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.jobs.ArchiveWait;
 import dev.stator.controlplane.autoadmin.jobs.JobKind;
-import dev.stator.controlplane.autoadmin.jobs.Settling;
 import dev.stator.protocol.archive.ArchiveAssignment;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.jobs.JobOrder;
 import java.util.List;
@@ -19,33 +19,33 @@ import java.util.Optional;
 final class Exports implements JobKind {
     private final AdminContext context;
     private final ArchiveAdmin archive;
-    private final TransferHistory history;
-    private final Settling settling;
+    private final ImportExportHistory history;
+    private final ArchiveWait archiveWait;
 
-    Exports(AdminContext context, ArchiveAdmin archive, TransferHistory history) {
+    Exports(AdminContext context, ArchiveAdmin archive, ImportExportHistory history) {
         this.context = context;
         this.archive = archive;
         this.history = history;
-        this.settling = new Settling(context, archive);
+        this.archiveWait = new ArchiveWait(context, archive);
     }
 
-    private List<Transfer> unfinished() {
-        return history.unfinished(TransferSpec.Kind.EXPORT);
+    private List<ImportExport> unfinished() {
+        return history.unfinished(ImportExportSpec.Kind.EXPORT);
     }
 
     List<ArchiveAssignment.Pin> pins() {
         return unfinished().stream()
                 .flatMap(export ->
-                        export.moments().stream()
+                        export.pointsInTime().stream()
                                 .map(micros ->
                                         new ArchiveAssignment.Pin(export.table().id(), micros)))
                 .toList();
     }
 
     @Override
-    public boolean owns(Job.Subject subject) {
-        return subject instanceof Job.Transferring transfer
-                && transfer.kind() == TransferSpec.Kind.EXPORT;
+    public boolean owns(Job.Definition subject) {
+        return subject instanceof Job.ImportingExporting importExport
+                && importExport.kind() == ImportExportSpec.Kind.EXPORT;
     }
 
     @Override
@@ -55,17 +55,18 @@ final class Exports implements JobKind {
 
     @Override
     public List<Job> wanted() {
-        return unfinished().stream().map(TransferHistory::jobOf).toList();
+        return unfinished().stream().map(ImportExportHistory::jobOf).toList();
     }
 
     @Override
     public void tick() {
-        settling.tick(
+        archiveWait.tick(
                 unfinished().stream()
                         .filter(export ->
-                                !settling.hasReached(export.table().id(), export.atMicros()))
+                                !archiveWait.hasReached(export.table().id(), export.atMicros()))
                         .map(export ->
-                                new Settling.Waiting(export.table().id(), export.startedMillis()))
+                                new ArchiveWait.WaitingJob(
+                                        export.table().id(), export.startedMillis()))
                         .toList());
     }
 
@@ -76,7 +77,7 @@ final class Exports implements JobKind {
                 .map(export ->
                         new JobOrder.Export(
                                 export,
-                                export.moments().stream()
+                                export.pointsInTime().stream()
                                         .map(micros ->
                                                 archive.locate(export.table().id(), micros)
                                                         .orElseThrow())
@@ -85,13 +86,13 @@ final class Exports implements JobKind {
 
     @Override
     public Optional<String> obstacle(Job job) {
-        return TransferErrors.lackOfBuckets(context)
+        return ImportExportErrors.lackOfBuckets(context)
                 .or(() ->
                         history.running(job.id())
                                 .flatMap(export ->
-                                        export.moments().stream()
+                                        export.pointsInTime().stream()
                                                 .flatMap(micros ->
-                                                        settling
+                                                        archiveWait
                                                                 .obstacle(
                                                                         job,
                                                                         export.table().id(),
@@ -103,7 +104,7 @@ final class Exports implements JobKind {
     @Override
     public Optional<String> failure(Job job) {
         return history.running(job.id())
-                .flatMap(export -> settling.failure(export.table().id(), export.atMicros()));
+                .flatMap(export -> archiveWait.failure(export.table().id(), export.atMicros()));
     }
 
     @Override
@@ -118,17 +119,17 @@ final class Exports implements JobKind {
                 () ->
                         context.records().jobs().isRunning(job.id())
                                 ? Optional.of(
-                                        new Transfer.Outcome(
-                                                Transfer.Status.COMPLETED,
+                                        new ImportExport.Outcome(
+                                                ImportExport.Status.COMPLETED,
                                                 context.wallMillis(),
-                                                TransferHistory.countsOf(job),
+                                                ImportExportHistory.countsOf(job),
                                                 Optional.empty()))
                                 : Optional.empty());
     }
 
     @Override
     public boolean isDone(Job job) {
-        return context.records().transfers().isLoaded() && history.running(job.id()).isEmpty();
+        return context.records().importExports().isLoaded() && history.running(job.id()).isEmpty();
     }
 
     @Override
@@ -143,10 +144,10 @@ final class Exports implements JobKind {
                 job.id(),
                 () ->
                         Optional.of(
-                                new Transfer.Outcome(
-                                        Transfer.Status.FAILED,
+                                new ImportExport.Outcome(
+                                        ImportExport.Status.FAILED,
                                         job.endedMillis(),
-                                        TransferHistory.countsOf(job),
-                                        Optional.of(TransferErrors.failureOf(job)))));
+                                        ImportExportHistory.countsOf(job),
+                                        Optional.of(ImportExportErrors.failureOf(job)))));
     }
 }

@@ -1,15 +1,15 @@
 package dev.stator.controlplane.autoadmin.importexport;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
-import dev.stator.controlplane.autoadmin.jobs.Fills;
+import dev.stator.controlplane.autoadmin.jobs.TableLoadJobs;
+import dev.stator.controlplane.autoadmin.records.ImportExportRecords;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.records.TransferRecords;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.jobs.JobOrder;
 import java.util.List;
@@ -19,21 +19,21 @@ import java.util.Optional;
  * The jobs of imports. The table is created first, and the record has its identifier. A table whose
  * record was never written is deleted again. The record ends after the job.
  */
-final class Imports extends Fills {
+final class Imports extends TableLoadJobs {
     private final AdminContext context;
-    private final TransferHistory history;
-    private final TransferRecords records;
+    private final ImportExportHistory history;
+    private final ImportExportRecords records;
 
     /**
      * How many imports of this tenure have asked for their table and not yet written their record.
      */
     private int beginning;
 
-    Imports(AdminContext context, TransferHistory history) {
+    Imports(AdminContext context, ImportExportHistory history) {
         super(context);
         this.context = context;
         this.history = history;
-        this.records = context.records().transfers();
+        this.records = context.records().importExports();
     }
 
     /** Keeps tables without a record until the returned action is run. */
@@ -42,18 +42,18 @@ final class Imports extends Fills {
         return () -> beginning--;
     }
 
-    private List<Transfer> unfinished() {
-        return history.unfinished(TransferSpec.Kind.IMPORT);
+    private List<ImportExport> unfinished() {
+        return history.unfinished(ImportExportSpec.Kind.IMPORT);
     }
 
     @Override
-    public boolean owns(Job.Subject subject) {
-        return subject instanceof Job.Transferring transfer
-                && transfer.kind() == TransferSpec.Kind.IMPORT;
+    public boolean owns(Job.Definition subject) {
+        return subject instanceof Job.ImportingExporting importExport
+                && importExport.kind() == ImportExportSpec.Kind.IMPORT;
     }
 
     @Override
-    protected boolean takes(Restore restore) {
+    protected boolean handles(Restore restore) {
         return restore.isImport();
     }
 
@@ -70,13 +70,13 @@ final class Imports extends Fills {
     }
 
     @Override
-    protected Job.Subject subject(TableRecord target) {
+    protected Job.Definition subject(TableRecord target) {
         String bucket =
                 records.find(target.id().value())
-                        .map(transfer -> transfer.spec().path().bucket())
+                        .map(importExport -> importExport.spec().path().bucket())
                         .orElse("");
-        return new Job.Transferring(
-                TransferSpec.Kind.IMPORT,
+        return new Job.ImportingExporting(
+                ImportExportSpec.Kind.IMPORT,
                 target.table().accountId(),
                 target.table().name(),
                 bucket);
@@ -86,7 +86,7 @@ final class Imports extends Fills {
     protected Optional<String> obstacle(Job job, TableRecord target) {
         return history.running(job.id()).isEmpty()
                 ? Optional.of("the import's record is being read")
-                : TransferErrors.lackOfBuckets(context);
+                : ImportExportErrors.lackOfBuckets(context);
     }
 
     @Override
@@ -104,8 +104,8 @@ final class Imports extends Fills {
         super.wanted().stream()
                 .filter(job -> records.find(job.id()).isEmpty())
                 .forEach(super::ended);
-        for (Transfer transfer : unfinished()) {
-            Job job = TransferHistory.jobOf(transfer);
+        for (ImportExport importExport : unfinished()) {
+            Job job = ImportExportHistory.jobOf(importExport);
             if (isDone(job) && context.records().jobs().find(job.id()).isEmpty()) {
                 ended(
                         job.ended(
@@ -135,17 +135,17 @@ final class Imports extends Fills {
         }
     }
 
-    private static Transfer.Outcome outcomeOf(Job job) {
-        Transfer.Counts counts = TransferHistory.countsOf(job);
+    private static ImportExport.Outcome outcomeOf(Job job) {
+        ImportExport.Counts counts = ImportExportHistory.countsOf(job);
         if (job.state() == Job.State.DONE && counts.errors() == 0) {
-            return new Transfer.Outcome(
-                    Transfer.Status.COMPLETED, job.endedMillis(), counts, Optional.empty());
+            return new ImportExport.Outcome(
+                    ImportExport.Status.COMPLETED, job.endedMillis(), counts, Optional.empty());
         }
-        Transfer.Status status =
+        ImportExport.Status status =
                 job.state() == Job.State.CANCELLED
-                        ? Transfer.Status.CANCELLED
-                        : Transfer.Status.FAILED;
-        return new Transfer.Outcome(
-                status, job.endedMillis(), counts, Optional.of(TransferErrors.failureOf(job)));
+                        ? ImportExport.Status.CANCELLED
+                        : ImportExport.Status.FAILED;
+        return new ImportExport.Outcome(
+                status, job.endedMillis(), counts, Optional.of(ImportExportErrors.failureOf(job)));
     }
 }

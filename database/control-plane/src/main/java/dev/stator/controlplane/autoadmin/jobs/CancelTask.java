@@ -53,7 +53,7 @@ final class CancelTask extends ClientTask {
 
     private void written(Commit commit, Job cancelled) {
         if (commit == Commit.DONE) {
-            context().journal().note(JobEvents.of(cancelled));
+            context().eventLog().log(JobEvents.of(cancelled));
             end(new AdminResponse.Jobs(List.of(cancelled)));
         } else {
             notCommitted(commit);

@@ -2,16 +2,16 @@ package dev.stator.controlplane.autoadmin.jobs;
 
 import dev.stator.controlplane.autoadmin.archive.ArchiveAdmin;
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.JobList;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
 import dev.stator.model.admin.ForwardedCall;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.importexport.TransferFailure;
+import dev.stator.protocol.importexport.ImportExportFailure;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobWorker;
@@ -43,7 +43,7 @@ public final class JobAdmin {
     private static final int CHECKPOINTS_BYTES_MAX = 256 << 10;
 
     /** Beyond this size, new jobs wait. */
-    private static final int BEGINNINGS_BYTES_MAX = 320 << 10;
+    private static final int NEW_JOBS_BYTES_MAX = 320 << 10;
 
     /** Beyond this size, the ends of jobs wait until earlier ones have left the list. */
     private static final int ENDS_BYTES_MAX = 384 << 10;
@@ -52,7 +52,7 @@ public final class JobAdmin {
     private final JobWorker worker;
     private final ArchiveAdmin archive;
     private final List<JobKind> kinds;
-    private final Attempts attempts = new Attempts();
+    private final JobAttempts attempts = new JobAttempts();
     private final Map<Long, Report> reports = new TreeMap<>();
     private List<JobOrder> assigned = List.of();
     private long checkpointedNanos;
@@ -107,7 +107,7 @@ public final class JobAdmin {
 
     /** Takes the steps that are due. It is called with every tick. */
     public void advance() {
-        if (isQuiet() && assigned.isEmpty()) {
+        if (isIdle() && assigned.isEmpty()) {
             return;
         }
         kinds.forEach(JobKind::tick);
@@ -123,7 +123,7 @@ public final class JobAdmin {
                                 orders.add(
                                         new JobOrder(
                                                 job.id(),
-                                                job.subject().accountId(),
+                                                job.definition().accountId(),
                                                 task,
                                                 job.progress(),
                                                 true)));
@@ -140,7 +140,7 @@ public final class JobAdmin {
                         : attempts.admit(orders, reports, stored(), writing));
         if (!writing && differs(next(fitting(changes(isCheckpointDue()))))) {
             writing = true;
-            context.tasks().submit(new WriteTask());
+            context.changeQueue().submit(new WriteJobsTask());
         }
     }
 
@@ -161,12 +161,12 @@ public final class JobAdmin {
     /** Returns whether the table or the transfer of an ended job has yet to follow it. */
     private boolean isNeeded(Job job) {
         return !kindOf(job).isDone(job)
-                || (job.subject() instanceof Job.Transferring
-                        && (!context.records().transfers().isLoaded()
+                || (job.definition() instanceof Job.ImportingExporting
+                        && (!context.records().importExports().isLoaded()
                                 || context.records()
-                                        .transfers()
+                                        .importExports()
                                         .find(job.id())
-                                        .filter(transfer -> !transfer.hasEnded())
+                                        .filter(importExport -> !importExport.hasEnded())
                                         .isPresent()));
     }
 
@@ -189,7 +189,7 @@ public final class JobAdmin {
             int bytesMax =
                     ends
                             ? ENDS_BYTES_MAX
-                            : before.isEmpty() ? BEGINNINGS_BYTES_MAX : CHECKPOINTS_BYTES_MAX;
+                            : before.isEmpty() ? NEW_JOBS_BYTES_MAX : CHECKPOINTS_BYTES_MAX;
             if (growth <= 0 || bytes + growth <= bytesMax) {
                 fitting.add(job);
                 bytes += growth;
@@ -221,20 +221,20 @@ public final class JobAdmin {
                 .filter(job -> stored().find(job.id()).isEmpty())
                 .forEach(changes::add);
         for (Job job : stored().jobs()) {
-            Job present = job.hasEnded() ? job : present(job, withProgress);
-            if (!present.equals(job)) {
-                changes.add(present);
+            Job current = job.hasEnded() ? job : updated(job, withProgress);
+            if (!current.equals(job)) {
+                changes.add(current);
             }
         }
         return changes;
     }
 
-    private Job present(Job job, boolean withProgress) {
+    private Job updated(Job job, boolean withProgress) {
         if (kindOf(job).isDone(job)) {
             return job.ended(Job.State.DONE, "", context.wallMillis());
         }
-        if (attempts.areUsedUp(job.id(), stored())) {
-            return job.ended(Job.State.FAILED, Attempts.FAILURE, context.wallMillis());
+        if (attempts.areExhausted(job.id(), stored())) {
+            return job.ended(Job.State.FAILED, JobAttempts.FAILURE, context.wallMillis());
         }
         Optional<String> failure = kindOf(job).failure(job);
         if (failure.isPresent()) {
@@ -258,7 +258,9 @@ public final class JobAdmin {
     /** Any account can make its bucket fail, which must not have the whole archive read. */
     private static boolean mayHaveMetDamage(Job job) {
         return job.state() == Job.State.FAILED
-                && TransferFailure.parse(job.detail()).code().equals(TransferFailure.INTERNAL);
+                && ImportExportFailure.parse(job.detail())
+                        .code()
+                        .equals(ImportExportFailure.INTERNAL);
     }
 
     /** Returns the worker's report of a job for which it still has something to do. */
@@ -267,7 +269,7 @@ public final class JobAdmin {
     }
 
     private JobKind kindOf(Job job) {
-        return kinds.stream().filter(kind -> kind.owns(job.subject())).findFirst().orElseThrow();
+        return kinds.stream().filter(kind -> kind.owns(job.definition())).findFirst().orElseThrow();
     }
 
     private JobList stored() {
@@ -275,7 +277,7 @@ public final class JobAdmin {
     }
 
     /** Returns whether no job is unfinished. */
-    public boolean isQuiet() {
+    public boolean isIdle() {
         return kinds.stream().allMatch(JobKind::isEmpty)
                 && stored().jobs().stream().allMatch(Job::hasEnded);
     }
@@ -285,7 +287,7 @@ public final class JobAdmin {
         assign(List.of());
     }
 
-    private final class WriteTask implements TaskQueue.Task {
+    private final class WriteJobsTask implements ChangeQueue.Task {
         @Override
         public void start() {
             JobList before = stored();
@@ -308,7 +310,7 @@ public final class JobAdmin {
                                 changes.stream()
                                         .filter(job ->
                                                 job.hasEnded() || before.find(job.id()).isEmpty())
-                                        .forEach(job -> context.journal().note(JobEvents.of(job)));
+                                        .forEach(job -> context.eventLog().log(JobEvents.of(job)));
                                 if (changes.stream().anyMatch(JobAdmin::mayHaveMetDamage)) {
                                     archive.checkObjects();
                                 }
@@ -320,7 +322,7 @@ public final class JobAdmin {
         private void end() {
             checkpointedNanos = context.nowNanos();
             writing = false;
-            context.tasks().finished();
+            context.changeQueue().finished();
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.controlplane.autoadmin.jobs;
 
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.Job;
 import java.time.Instant;
 
@@ -11,9 +11,9 @@ final class JobEvents {
     /** Returns the event of a job that has just begun or ended. */
     static String of(Job job) {
         String subject =
-                switch (job.subject()) {
-                    case Job.Transferring(var kind, var _, String table, String bucket) ->
-                            kind == TransferSpec.Kind.EXPORT
+                switch (job.definition()) {
+                    case Job.ImportingExporting(var kind, var _, String table, String bucket) ->
+                            kind == ImportExportSpec.Kind.EXPORT
                                     ? "the export of table %s to bucket %s".formatted(table, bucket)
                                     : "the import of table %s from bucket %s"
                                             .formatted(table, bucket);

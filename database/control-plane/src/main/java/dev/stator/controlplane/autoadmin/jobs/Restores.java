@@ -7,32 +7,32 @@ import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.jobs.JobOrder;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import java.util.Optional;
 
 /** The jobs that fill a table from the archive. */
-public final class Restores extends Fills {
+public final class Restores extends TableLoadJobs {
     private final ArchiveAdmin archive;
-    private final Settling settling;
+    private final ArchiveWait archiveWait;
 
     public Restores(AdminContext context, ArchiveAdmin archive) {
         super(context);
         this.archive = archive;
-        this.settling = new Settling(context, archive);
+        this.archiveWait = new ArchiveWait(context, archive);
     }
 
     @Override
-    public boolean owns(Job.Subject subject) {
+    public boolean owns(Job.Definition subject) {
         return subject instanceof Job.Restoring;
     }
 
     @Override
-    protected boolean takes(Restore restore) {
+    protected boolean handles(Restore restore) {
         return !restore.isImport();
     }
 
     @Override
-    protected Job.Subject subject(TableRecord target) {
+    protected Job.Definition subject(TableRecord target) {
         TableIdentity identity = target.table().identity();
         Restore restore = restoreOf(target);
         return new Job.Restoring(
@@ -44,14 +44,14 @@ public final class Restores extends Fills {
         return new JobOrder.Load(sourceOf(restoreOf(target)).orElseThrow(), target.id());
     }
 
-    private Optional<TableMoment> sourceOf(Restore restore) {
+    private Optional<RestorePoint> sourceOf(Restore restore) {
         if (restore.origin() instanceof Restore.FromBackup backup) {
             return archive.locate(
-                    new TableMoment(
+                    new RestorePoint(
                             backup.old(), backup.epoch(), restore.source(), restore.atMicros()));
         }
         return restore.old()
-                .map(old -> TableMoment.of(old, restore.source(), restore.atMicros()))
+                .map(old -> RestorePoint.of(old, restore.source(), restore.atMicros()))
                 .or(() -> archive.locate(restore.source(), restore.atMicros()));
     }
 
@@ -63,33 +63,33 @@ public final class Restores extends Fills {
                     ? Optional.empty()
                     : Optional.of("the backup's place has not answered yet");
         }
-        return settling.obstacle(job, restore.source(), restore.atMicros());
+        return archiveWait.obstacle(job, restore.source(), restore.atMicros());
     }
 
     @Override
     public Optional<String> failure(Job job) {
         return loading(job)
-                .map(Fills::restoreOf)
+                .map(TableLoadJobs::restoreOf)
                 .filter(Restores::mayWait)
-                .flatMap(restore -> settling.failure(restore.source(), restore.atMicros()));
+                .flatMap(restore -> archiveWait.failure(restore.source(), restore.atMicros()));
     }
 
     @Override
     public void tick() {
-        settling.tick(
+        archiveWait.tick(
                 targets().stream()
-                        .filter(target -> isUnsettled(restoreOf(target)))
+                        .filter(target -> awaitsArchive(restoreOf(target)))
                         .map(target ->
-                                new Settling.Waiting(
+                                new ArchiveWait.WaitingJob(
                                         restoreOf(target).source(),
                                         target.table().identity().createdAtMillis()))
                         .toList());
     }
 
-    private boolean isUnsettled(Restore restore) {
+    private boolean awaitsArchive(Restore restore) {
         return restore.phase() == Restore.Phase.LOADING
                 && mayWait(restore)
-                && !settling.hasReached(restore.source(), restore.atMicros());
+                && !archiveWait.hasReached(restore.source(), restore.atMicros());
     }
 
     /** Old archives and backups have their moments already. */

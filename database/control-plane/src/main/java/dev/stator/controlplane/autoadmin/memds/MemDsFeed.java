@@ -8,14 +8,14 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
-import dev.stator.protocol.messages.MetadataMessage.TablePiece;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
-import dev.stator.protocol.messages.MetadataMessage.TablesTaken;
+import dev.stator.protocol.messages.MetadataMessage.TableChunk;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
+import dev.stator.protocol.messages.MetadataMessage.TablesApplied;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeRole;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,7 +54,7 @@ public final class MemDsFeed {
 
     private final Address self;
     private final long term;
-    private final Agenda agenda;
+    private final TaskQueue taskQueue;
     private final FailureDetector failures;
     private final LongSupplier callIds;
     private final KnownReports<GroupRoute> routes;
@@ -62,7 +62,7 @@ public final class MemDsFeed {
     private final IntSupplier level;
     private final long timeoutNanos;
     private final NavigableMap<TableId, PublishedTable> published = new TreeMap<>();
-    private final NavigableMap<NodeId, Listener> listeners = new TreeMap<>();
+    private final NavigableMap<NodeId, Subscriber> subscribers = new TreeMap<>();
     private long changes;
     private boolean isStarted;
 
@@ -77,7 +77,7 @@ public final class MemDsFeed {
      *
      * @param level supplies the feature level that is in force
      */
-    public record Voice(
+    public record Sender(
             Address self,
             long term,
             LongSupplier callIds,
@@ -86,7 +86,7 @@ public final class MemDsFeed {
             long roundTripNanos) {}
 
     /** A range of a table's change numbers: above the first, up to and including the second. */
-    private record Changes(long after, long upTo) {}
+    private record ChangeRange(long after, long upTo) {}
 
     /**
      * The position of the slices in the list of tables.
@@ -95,58 +95,60 @@ public final class MemDsFeed {
      * @param next the table that was sent in part
      * @param change the partitions of that table were sent up to this change number
      */
-    private record Cursor(TableId tables, TableId next, long change) {
-        static final Cursor START = after(TableSlice.START);
+    private record PageCursor(TableId tables, TableId next, long change) {
+        static final PageCursor START = after(TablePage.START);
 
-        static Cursor after(TableId table) {
-            return new Cursor(table, TableSlice.START, 0);
+        static PageCursor after(TableId table) {
+            return new PageCursor(table, TablePage.START, 0);
         }
     }
 
     public MemDsFeed(
-            Voice voice,
-            Agenda agenda,
+            Sender sender,
+            TaskQueue taskQueue,
             FailureDetector failures,
             KnownReports<GroupRoute> routes,
             List<ClusterNode> nodes) {
-        this.self = voice.self();
-        this.term = voice.term();
-        this.callIds = voice.callIds();
-        this.send = voice.send();
-        this.level = voice.level();
-        this.timeoutNanos = TIMEOUT_NANOS + voice.roundTripNanos();
-        this.agenda = agenda;
+        this.self = sender.self();
+        this.term = sender.term();
+        this.callIds = sender.callIds();
+        this.send = sender.send();
+        this.level = sender.level();
+        this.timeoutNanos = TIMEOUT_NANOS + sender.roundTripNanos();
+        this.taskQueue = taskQueue;
         this.failures = failures;
         this.routes = routes;
-        become(nodes);
+        setNodes(nodes);
     }
 
     /** Sets the nodes of the cluster. A new node knows no table yet. */
-    public void become(List<ClusterNode> nodes) {
-        Set<NodeId> present = new TreeSet<>();
+    public void setNodes(List<ClusterNode> nodes) {
+        Set<NodeId> current = new TreeSet<>();
         for (ClusterNode node : nodes) {
-            present.add(node.node());
-            listeners.computeIfAbsent(node.node(), Listener::new).become(node.has(NodeRole.MEMDS));
+            current.add(node.node());
+            subscribers
+                    .computeIfAbsent(node.node(), Subscriber::new)
+                    .setHoldsTables(node.has(NodeRole.MEMDS));
         }
-        listeners.keySet().retainAll(present);
-        failures.watch(present);
+        subscribers.keySet().retainAll(current);
+        failures.monitor(current);
     }
 
     /**
-     * Treats a node as one without MemDS, until the next call of {@link #become}.
+     * Treats a node as one without MemDS, until the next call of {@link #setHoldsTables}.
      *
      * @return whether it has stopped denying that tables exist; call again until it has
      */
-    public boolean empty(NodeId node) {
-        Listener listener = listeners.get(node);
-        if (listener == null) {
+    public boolean clearNode(NodeId node) {
+        Subscriber subscriber = subscribers.get(node);
+        if (subscriber == null) {
             return true;
         }
-        listener.become(false);
-        if (!listener.mayKnowTables() || failures.isAway(node)) {
+        subscriber.setHoldsTables(false);
+        if (!subscriber.mayKnowTables() || failures.isDown(node)) {
             return true;
         }
-        listener.pushIfIdle();
+        subscriber.pushIfIdle();
         return false;
     }
 
@@ -167,7 +169,7 @@ public final class MemDsFeed {
             long before = changes;
             published
                     .computeIfAbsent(record.id(), _ -> new PublishedTable(record, routes, level))
-                    .become(record, () -> ++changes);
+                    .update(record, () -> ++changes);
             if (isStarted) {
                 changed(record.id(), inherited.remove(record.id()) ? 0 : before);
             } else {
@@ -184,14 +186,16 @@ public final class MemDsFeed {
     }
 
     private void changed(TableId table, long after) {
-        Changes latest = new Changes(after, ++changes);
-        for (Listener listener : listeners.values()) {
-            if (listener.mayKnowTables()) {
-                listener.unconfirmed.merge(
-                        table, latest, (earlier, _) -> new Changes(earlier.after(), latest.upTo()));
+        ChangeRange latest = new ChangeRange(after, ++changes);
+        for (Subscriber subscriber : subscribers.values()) {
+            if (subscriber.mayKnowTables()) {
+                subscriber.unconfirmed.merge(
+                        table,
+                        latest,
+                        (earlier, _) -> new ChangeRange(earlier.after(), latest.upTo()));
                 // The push waits for the end of this step: a slice claims to name all tables, and
                 // this table may be the first of many that were just read.
-                agenda.next(listener::pushIfIdle);
+                taskQueue.next(subscriber::pushIfIdle);
             }
         }
     }
@@ -200,12 +204,12 @@ public final class MemDsFeed {
      * Returns whether every MemDS node has confirmed the table's last change or is away. A node
      * that is away has stopped denying that tables exist.
      */
-    public boolean isTold(TableId table) {
+    public boolean isConfirmed(TableId table) {
         if (inherited.remove(table)) {
             changed(table, 0);
         }
-        for (Listener listener : listeners.values()) {
-            if (listener.unconfirmed.containsKey(table) && !failures.isAway(listener.node)) {
+        for (Subscriber subscriber : subscribers.values()) {
+            if (subscriber.unconfirmed.containsKey(table) && !failures.isDown(subscriber.node)) {
                 return false;
             }
         }
@@ -215,32 +219,36 @@ public final class MemDsFeed {
     /**
      * Begins a proof of leadership. If it succeeds, the pushes confirmed so far count as proven.
      */
-    public void beginProof() {
-        listeners.values().forEach(listener -> listener.proving = listener.complete);
+    public void beginReadIndex() {
+        subscribers
+                .values()
+                .forEach(subscriber -> subscriber.readIndexCallId = subscriber.completeCallId);
     }
 
-    public void proved() {
-        listeners.values().forEach(listener -> listener.proven = listener.proving);
+    public void readIndexConfirmed() {
+        subscribers
+                .values()
+                .forEach(subscriber -> subscriber.confirmedCallId = subscriber.readIndexCallId);
     }
 
     /** Takes a node's answer, and returns whether it confirms a change. */
-    public boolean taken(NodeId node, TablesTaken answer) {
-        Listener listener = listeners.get(node);
-        if (listener == null || answer.term() != term) {
+    public boolean onAck(NodeId node, TablesApplied answer) {
+        Subscriber subscriber = subscribers.get(node);
+        if (subscriber == null || answer.term() != term) {
             return false;
         }
-        int before = listener.unconfirmed.size();
-        listener.taken(answer);
-        return listener.unconfirmed.size() < before;
+        int before = subscriber.unconfirmed.size();
+        subscriber.onAck(answer);
+        return subscriber.unconfirmed.size() < before;
     }
 
     public void tick() {
         failures.tick();
-        listeners.values().forEach(Listener::tick);
+        subscribers.values().forEach(Subscriber::tick);
     }
 
     /** The state of the pushes to one node. */
-    private final class Listener {
+    private final class Subscriber {
         private final NodeId node;
 
         /** Whether the node has the role of MemDS. */
@@ -250,14 +258,14 @@ public final class MemDsFeed {
         private boolean isEmpty;
 
         /** The changes of each table that the node has not confirmed. */
-        private final NavigableMap<TableId, Changes> unconfirmed = new TreeMap<>();
+        private final NavigableMap<TableId, ChangeRange> unconfirmed = new TreeMap<>();
 
         /** The last change of each table that the push in flight carries. */
-        private final NavigableMap<TableId, Long> told = new TreeMap<>();
+        private final NavigableMap<TableId, Long> sent = new TreeMap<>();
 
-        private Cursor sliceTold = Cursor.START;
-        private Cursor slice = Cursor.START;
-        private long underWay;
+        private PageCursor confirmedPage = PageCursor.START;
+        private PageCursor page = PageCursor.START;
+        private long inFlightCallId;
         private long sentAtNanos;
         private long waitNanos = timeoutNanos;
         private long lastAnswered;
@@ -266,26 +274,26 @@ public final class MemDsFeed {
          * The call identifier of the last push after which the node knew all tables. The next two
          * fields hold its value when the current proof, and the last successful proof, began.
          */
-        private long complete;
+        private long completeCallId;
 
-        private long proving;
-        private long proven;
+        private long readIndexCallId;
+        private long confirmedCallId;
 
-        Listener(NodeId node) {
+        Subscriber(NodeId node) {
             this.node = node;
-            this.sentAtNanos = agenda.nowNanos() - INTERVAL_NANOS;
+            this.sentAtNanos = taskQueue.nowNanos() - INTERVAL_NANOS;
         }
 
         /** Sets whether the node has the role of MemDS. A change voids the push in flight. */
-        void become(boolean isMemDs) {
+        void setHoldsTables(boolean isMemDs) {
             if (holdsTables != isMemDs) {
                 holdsTables = isMemDs;
                 isEmpty = false;
-                sliceTold = Cursor.START;
-                underWay = 0;
-                complete = 0;
-                proving = 0;
-                proven = 0;
+                confirmedPage = PageCursor.START;
+                inFlightCallId = 0;
+                completeCallId = 0;
+                readIndexCallId = 0;
+                confirmedCallId = 0;
             }
         }
 
@@ -294,7 +302,7 @@ public final class MemDsFeed {
         }
 
         private boolean idle() {
-            return underWay == 0;
+            return inFlightCallId == 0;
         }
 
         void pushIfIdle() {
@@ -304,12 +312,12 @@ public final class MemDsFeed {
         }
 
         void push() {
-            boolean isInPieces = level.getAsInt() >= FeatureLevel.PARTITIONS_APART;
-            PushDraft changed = new PushDraft(isInPieces);
+            boolean isChunked = level.getAsInt() >= FeatureLevel.PARTITIONS_APART;
+            PushBuilder changed = new PushBuilder(isChunked);
             List<TableId> removed = new ArrayList<>();
-            told.clear();
-            for (Map.Entry<TableId, Changes> change : unconfirmed.entrySet()) {
-                if (told.size() == PushDraft.TABLES_MAX || changed.isFull() || !holdsTables) {
+            sent.clear();
+            for (Map.Entry<TableId, ChangeRange> change : unconfirmed.entrySet()) {
+                if (sent.size() == PushBuilder.TABLES_MAX || changed.isFull() || !holdsTables) {
                     break;
                 }
                 PublishedTable table = published.get(change.getKey());
@@ -319,56 +327,58 @@ public final class MemDsFeed {
                 } else {
                     upTo = changed.add(table, change.getValue().after()).orElse(upTo);
                 }
-                told.put(change.getKey(), upTo);
+                sent.put(change.getKey(), upTo);
             }
-            underWay = callIds.getAsLong();
-            sentAtNanos = agenda.nowNanos();
-            PushDraft sliced = new PushDraft(isInPieces);
-            TableSlice next = holdsTables ? nextSlice(sliced) : TableSlice.NOTHING;
+            inFlightCallId = callIds.getAsLong();
+            sentAtNanos = taskQueue.nowNanos();
+            PushBuilder paged = new PushBuilder(isChunked);
+            TablePage next = holdsTables ? nextPage(paged) : TablePage.NOTHING;
             PushTables push =
-                    new PushTables(underWay, term, proven, changed.tables(), removed, next);
-            List<TablePiece> pieces = new ArrayList<>(changed.pieces());
-            pieces.addAll(sliced.pieces());
+                    new PushTables(
+                            inFlightCallId, term, confirmedCallId, changed.tables(), removed, next);
+            List<TableChunk> chunks = new ArrayList<>(changed.chunks());
+            chunks.addAll(paged.chunks());
             send.accept(
                     new Envelope(
                             self,
                             Address.memDs(node),
-                            isInPieces ? new PushPieces(push, pieces) : push));
+                            isChunked ? new PushChunks(push, chunks) : push));
         }
 
-        private TableSlice nextSlice(PushDraft draft) {
-            TableId after = sliceTold.tables();
-            slice = Cursor.after(after);
+        private TablePage nextPage(PushBuilder draft) {
+            TableId after = confirmedPage.tables();
+            page = PageCursor.after(after);
             for (Map.Entry<TableId, PublishedTable> table :
                     published.tailMap(after, false).entrySet()) {
                 if (draft.isFull()) {
-                    return new TableSlice(after, slice.tables(), draft.tables());
+                    return new TablePage(after, page.tables(), draft.tables());
                 }
                 TableId id = table.getKey();
                 OptionalLong rest =
                         draft.add(
                                 table.getValue(),
-                                id.equals(sliceTold.next()) ? sliceTold.change() : 0);
+                                id.equals(confirmedPage.next()) ? confirmedPage.change() : 0);
                 if (rest.isPresent()) {
-                    slice = new Cursor(slice.tables(), id, rest.getAsLong());
-                    return new TableSlice(after, slice.tables(), draft.tables());
+                    page = new PageCursor(page.tables(), id, rest.getAsLong());
+                    return new TablePage(after, page.tables(), draft.tables());
                 }
-                slice = Cursor.after(id);
+                page = PageCursor.after(id);
             }
-            slice = Cursor.START;
-            return new TableSlice(after, TableSlice.END, draft.tables());
+            page = PageCursor.START;
+            return new TablePage(after, TablePage.END, draft.tables());
         }
 
         private void confirmed(TableId table, long upTo) {
             unconfirmed.computeIfPresent(
                     table,
-                    (_, known) -> known.upTo() == upTo ? null : new Changes(upTo, known.upTo()));
+                    (_, known) ->
+                            known.upTo() == upTo ? null : new ChangeRange(upTo, known.upTo()));
         }
 
-        void taken(TablesTaken answer) {
+        void onAck(TablesApplied answer) {
             boolean isNew = answer.callId() > lastAnswered;
             lastAnswered = Math.max(lastAnswered, answer.callId());
-            if (answer.callId() != underWay) {
+            if (answer.callId() != inFlightCallId) {
                 // The delay may be this auto-admin's own, and then every node would seem away.
                 if (isNew && waitNanos < TIMEOUT_NANOS_MAX) {
                     waitNanos = Math.min(2 * waitNanos, TIMEOUT_NANOS_MAX);
@@ -376,30 +386,30 @@ public final class MemDsFeed {
                 }
                 return;
             }
-            if (agenda.nowNanos() - sentAtNanos < waitNanos / 4) {
+            if (taskQueue.nowNanos() - sentAtNanos < waitNanos / 4) {
                 waitNanos = Math.max(waitNanos / 2, timeoutNanos);
             }
-            underWay = 0;
+            inFlightCallId = 0;
             failures.answered(node);
             if (!holdsTables) {
                 isEmpty = true;
                 unconfirmed.clear();
                 return;
             }
-            told.forEach(this::confirmed);
-            sliceTold = slice;
+            sent.forEach(this::confirmed);
+            confirmedPage = page;
             if (unconfirmed.isEmpty() && answer.ready()) {
-                complete = answer.callId();
+                completeCallId = answer.callId();
             } else {
                 push();
             }
         }
 
         void tick() {
-            if (!idle() && sentAtNanos + waitNanos - agenda.nowNanos() <= 0) {
-                underWay = 0;
+            if (!idle() && sentAtNanos + waitNanos - taskQueue.nowNanos() <= 0) {
+                inFlightCallId = 0;
             }
-            if (idle() && sentAtNanos + INTERVAL_NANOS - agenda.nowNanos() <= 0) {
+            if (idle() && sentAtNanos + INTERVAL_NANOS - taskQueue.nowNanos() <= 0) {
                 push();
             }
         }

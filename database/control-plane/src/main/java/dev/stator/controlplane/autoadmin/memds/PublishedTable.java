@@ -9,8 +9,8 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
+import dev.stator.protocol.messages.MetadataMessage.TableChunk;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
-import dev.stator.protocol.messages.MetadataMessage.TablePiece;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ final class PublishedTable {
      * @param upTo the number of the last change in the piece
      * @param isLast whether no partition has a later change
      */
-    record Piece(TablePiece told, long upTo, boolean isLast) {}
+    record NumberedChunk(TableChunk contents, long upTo, boolean isLast) {}
 
     private final KnownReports<GroupRoute> routes;
     private final NavigableMap<Long, OwnedPartition> byChange = new TreeMap<>();
@@ -57,18 +57,18 @@ final class PublishedTable {
     /**
      * @param changes supplies a higher number with each call
      */
-    void become(TableRecord changed, LongSupplier changes) {
-        Map<TableId, List<PartitionDescriptor>> present = changed.table().partitionsByOwner();
+    void update(TableRecord changed, LongSupplier changes) {
+        Map<TableId, List<PartitionDescriptor>> current = changed.table().partitionsByOwner();
         record.table()
                 .partitionsByOwner()
                 .forEach((owner, partitions) -> {
-                    if (!present.containsKey(owner)) {
+                    if (!current.containsKey(owner)) {
                         partitions.forEach(this::forget);
                     }
                 });
         record = changed;
         withPolicyRevisions = changed.withPolicyRevisions();
-        present.forEach((owner, partitions) -> {
+        current.forEach((owner, partitions) -> {
             for (PartitionDescriptor partition : partitions) {
                 OwnedPartition known =
                         byChange.get(changeOfGroup.getOrDefault(partition.groupId(), 0L));
@@ -90,13 +90,13 @@ final class PublishedTable {
     }
 
     /** Returns the table with all its partitions. */
-    TableEntry whole() {
+    TableEntry withAllPartitions() {
         return entry(record.table(), routesOf(record.table().allPartitions().stream()));
     }
 
-    TableEntry outline() {
+    TableEntry header() {
         boolean hasPolicies = level.getAsInt() >= FeatureLevel.POLICIES;
-        return entry((hasPolicies ? withPolicyRevisions : record.table()).outline(), List.of());
+        return entry((hasPolicies ? withPolicyRevisions : record.table()).header(), List.of());
     }
 
     /**
@@ -109,7 +109,7 @@ final class PublishedTable {
     }
 
     /** Returns the first partitions that changed after the given change number. */
-    Piece piece(long after, int partitionsMax) {
+    NumberedChunk chunk(long after, int partitionsMax) {
         List<OwnedPartition> partitions = new ArrayList<>();
         long upTo = after;
         for (Map.Entry<Long, OwnedPartition> change : byChange.tailMap(after, false).entrySet()) {
@@ -120,8 +120,8 @@ final class PublishedTable {
             upTo = change.getKey();
         }
         List<GroupRoute> known = routesOf(partitions.stream().map(OwnedPartition::partition));
-        return new Piece(
-                new TablePiece(record.id(), byChange.size(), partitions, known),
+        return new NumberedChunk(
+                new TableChunk(record.id(), byChange.size(), partitions, known),
                 upTo,
                 byChange.higherKey(upTo) == null);
     }

@@ -28,18 +28,18 @@ final class AddNodeTask extends NodesTask {
     public void start() {
         NodeList before = records().nodes();
         Optional<ClusterNode> known = before.find(added.node());
-        Optional<ClusterNode> namesake =
+        Optional<ClusterNode> listed =
                 before.named(added.name()).filter(node -> !node.node().equals(added.node()));
         if (records().level() < FeatureLevel.NODES_JOIN) {
-            fail(AdminErrors.NODES_STAY);
+            fail(AdminErrors.NO_NODE_CHANGES_YET);
         } else if (!added.rack().isEmpty() && records().level() < FeatureLevel.PLACEMENT) {
             fail(AdminErrors.NO_RACKS_YET);
-        } else if (namesake.isPresent() && mayBeReplaced(namesake.get())) {
+        } else if (listed.isPresent() && mayBeReplaced(listed.get())) {
             write(
                     before,
-                    before.without(namesake.get()).adding(added),
+                    before.without(listed.get()).adding(added),
                     "node '%s' comes back with another data directory".formatted(added.name()));
-        } else if (namesake.isPresent()) {
+        } else if (listed.isPresent()) {
             fail(
                     new ApiError.Validation(
                             "The cluster has a node '%s' with another data directory: choose another name. If that directory is lost, start with an empty one and --disk-replaced"
@@ -72,15 +72,15 @@ final class AddNodeTask extends NodesTask {
      * Returns whether the new node may take over the name. That loses nothing if the old node hosts
      * no replicas and is away.
      */
-    private boolean mayBeReplaced(ClusterNode namesake) {
-        return !namesake.roles().hostReplicas()
-                && namesake.zone().equals(added.zone())
-                && namesake.roles().equals(added.roles())
-                && context().failures().isAway(namesake.node());
+    private boolean mayBeReplaced(ClusterNode listed) {
+        return !listed.roles().hostReplicas()
+                && listed.zone().equals(added.zone())
+                && listed.roles().equals(added.roles())
+                && context().failures().isDown(listed.node());
     }
 
     private void change(NodeList before, ClusterNode known) {
-        ClusterNode changed = added.leaving(known.leaves());
+        ClusterNode changed = added.withDraining(known.isDraining());
         List<NodeRole> needed =
                 before.rolesOnlyOf(known).stream().filter(role -> !added.has(role)).toList();
         if (changed.equals(known)) {
@@ -91,27 +91,27 @@ final class AddNodeTask extends NodesTask {
                             "Node '%s' had the role %s and is to have %s: drain and remove it first, so that its replicas go to others"
                                     .formatted(added.name(), known.roles(), added.roles())));
         } else if (!needed.isEmpty()) {
-            fail(AdminErrors.onlyOne(added.name(), needed));
+            fail(AdminErrors.onlyNodeWithRole(added.name(), needed));
         } else {
             write(
                     before,
                     before.with(changed),
-                    "node '%s' %s".formatted(added.name(), news(known)));
+                    "node '%s' %s".formatted(added.name(), describeChanges(known)));
         }
     }
 
-    private String news(ClusterNode known) {
-        List<String> news = new ArrayList<>();
+    private String describeChanges(ClusterNode known) {
+        List<String> changes = new ArrayList<>();
         if (!known.rpc().equals(added.rpc())) {
-            news.add("has the address " + added.rpc());
+            changes.add("has the address " + added.rpc());
         }
         if (!known.roles().equals(added.roles())) {
-            news.add("has the role %s from now on".formatted(added.roles()));
+            changes.add("has the role %s from now on".formatted(added.roles()));
         }
         if (!known.rack().equals(added.rack())) {
-            news.add(added.rack().isEmpty() ? "is in no rack" : "is in rack " + added.rack());
+            changes.add(added.rack().isEmpty() ? "is in no rack" : "is in rack " + added.rack());
         }
-        return String.join(", and ", news);
+        return String.join(", and ", changes);
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * replaced disk waits until the dead one is drained, and may itself be its only successor.
  */
 final class DrainTask extends NodesTask {
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A successor must have answered at most this long before the request. */
     private static final long ANSWER_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -41,10 +41,10 @@ final class DrainTask extends NodesTask {
         NodeList before = records().nodes();
         Optional<ClusterNode> named = before.named(request.nodeName());
         if (records().level() < FeatureLevel.MEMBERS_CHANGE) {
-            fail(AdminErrors.MEMBERS_STAY);
+            fail(AdminErrors.NO_DRAINING_YET);
         } else if (named.isEmpty()) {
             fail(AdminErrors.noSuchNode(request.nodeName()));
-        } else if (named.get().leaves() == request.drain()) {
+        } else if (named.get().isDraining() == request.drain()) {
             endUnchanged();
         } else if (request.drain() && named.get().has(NodeRole.STORAGE)) {
             drainStorage(before, named.get());
@@ -56,29 +56,29 @@ final class DrainTask extends NodesTask {
     private void drainStorage(NodeList before, ClusterNode node) {
         List<ClusterNode> staying =
                 NodeList.with(NodeRole.STORAGE, before.nodes()).stream()
-                        .filter(other -> !other.leaves() && !other.equals(node))
+                        .filter(other -> !other.isDraining() && !other.equals(node))
                         .toList();
         if (zones(staying) < Placement.REPLICAS) {
             refuse(
                     "Without node '%s' there are nodes in %d zones that store items, and partitions have members in %d: start another one with the role storage in zone %s first, with --join"
                             .formatted(
                                     node.name(), zones(staying), Placement.REPLICAS, node.zone()));
-        } else if (isAway(node)
+        } else if (isDown(node)
                 || hasSuccessor(node, staying.stream().filter(this::hasAnswered).toList())
-                || new Occupancy(context()).isVacant(node.node())) {
+                || new NodeOccupancy(context()).isEmpty(node.node())) {
             write(before, node);
-        } else if (hasSuccessor(node, staying.stream().filter(other -> !isAway(other)).toList())) {
-            context().after(LOOK_AGAIN_NANOS, this::start); // It soon answers or is away.
+        } else if (hasSuccessor(node, staying.stream().filter(other -> !isDown(other)).toList())) {
+            context().after(POLL_NANOS, this::start); // It soon answers or is away.
         } else {
-            refuseForAbsent(node, staying.stream().filter(this::isAway).toList());
+            refuseForDownNodes(node, staying.stream().filter(this::isDown).toList());
         }
     }
 
-    private void refuseForAbsent(ClusterNode node, List<ClusterNode> away) {
+    private void refuseForDownNodes(ClusterNode node, List<ClusterNode> down) {
         List<ClusterNode> inZone =
-                away.stream().filter(other -> other.zone().equals(node.zone())).toList();
+                down.stream().filter(other -> other.zone().equals(node.zone())).toList();
         String names =
-                (inZone.isEmpty() ? away : inZone)
+                (inZone.isEmpty() ? down : inZone)
                         .stream()
                                 .map(other -> "'" + other.name() + "'")
                                 .collect(Collectors.joining(" or "));
@@ -98,20 +98,20 @@ final class DrainTask extends NodesTask {
     }
 
     private boolean hasAnswered(ClusterNode node) {
-        return !isAway(node)
+        return !isDown(node)
                 && context()
                         .failures()
                         .hasAnsweredAfter(node.node(), askedNanos - ANSWER_AGE_NANOS_MAX);
     }
 
-    private boolean isAway(ClusterNode node) {
-        return context().failures().isAway(node.node());
+    private boolean isDown(ClusterNode node) {
+        return context().failures().isDown(node.node());
     }
 
     private void write(NodeList before, ClusterNode node) {
         write(
                 before,
-                before.with(node.leaving(request.drain())),
+                before.with(node.withDraining(request.drain())),
                 "node '%s' is %s"
                         .formatted(node.name(), request.drain() ? "drained" : "drained no more"));
     }

@@ -2,17 +2,17 @@ package dev.stator.controlplane.autoadmin.nodes;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
 import dev.stator.controlplane.autoadmin.context.AdminHost;
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.ClusterRecords;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.TableRecords.Trait;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
 import java.util.stream.Stream;
 
 /**
  * Raises the cluster's feature level if every node offers a higher one, and tells the host which
  * level is in force.
  */
-final class LevelTask implements TaskQueue.Task {
+final class LevelTask implements ChangeQueue.Task {
     private final AdminContext context;
     private final ClusterRecords records;
     private final AdminHost host;
@@ -60,6 +60,6 @@ final class LevelTask implements TaskQueue.Task {
     private void end() {
         host.levelInForce(records.level());
         whenEnded.run();
-        context.tasks().finished();
+        context.changeQueue().finished();
     }
 }

@@ -9,7 +9,7 @@ import dev.stator.model.admin.NodeCall;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.messages.HealingMessage.NeedTold;
+import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.replication.NodeId;
@@ -30,25 +30,25 @@ public final class NodeAdmin {
     private final SplitCoordinator splits;
     private final ArchiveAdmin archive;
     private final NodeListFeed feed;
-    private final NeedPoll needs;
-    private boolean isSettlingLevel;
+    private final StreamNeedPoll needs;
+    private boolean isUpdatingLevel;
 
     public NodeAdmin(
             AdminContext context,
             SplitCoordinator splits,
             ArchiveAdmin archive,
-            List<ClusterNode> founders) {
+            List<ClusterNode> initialNodes) {
         this.context = context;
         this.splits = splits;
         this.archive = archive;
-        this.feed = new NodeListFeed(context, founders);
-        this.needs = new NeedPoll(context);
+        this.feed = new NodeListFeed(context, initialNodes);
+        this.needs = new StreamNeedPoll(context);
     }
 
     public void request(AdminRequest.AboutNodes request, Consumer<AdminResponse> reply) {
         switch (request) {
             case AdminRequest.ListNodes _ ->
-                    context.answerAsLeader(() -> new Occupancy(context).describe(), reply);
+                    context.answerAsLeader(() -> new NodeOccupancy(context).describe(), reply);
             case AdminRequest.ListGroups list ->
                     context.answerAsLeader(() -> new GroupReader(context).list(list), reply);
             case AdminRequest.ListGroupsOf list ->
@@ -57,8 +57,8 @@ public final class NodeAdmin {
                     request(new AdminRequest.ListPartitionsOf("", "", after), reply);
             case AdminRequest.ListPartitionsOf list ->
                     context.answerAsLeader(() -> splits.listPartitions(list), reply);
-            case AdminRequest.NoteEvent(String text) ->
-                    context.answerAsLeader(() -> context.journal().noteOfNode(text), reply);
+            case AdminRequest.RecordEvent(String text) ->
+                    context.answerAsLeader(() -> context.eventLog().logFromNode(text), reply);
             case AdminRequest.AddNode add ->
                     context.submit(new AddNodeTask(context, add, reply), reply);
             case AdminRequest.ToEachNode own ->
@@ -85,24 +85,26 @@ public final class NodeAdmin {
                         context.submit(
                                 new RemoveNodeTask(context, archive, needs, request, reply), reply);
         Optional<ClusterNode> node = context.records().nodes().named(request.nodeName());
-        if (node.isPresent() && node.get().leaves() && archive.hasUnfolded(node.get().node())) {
-            archive.settle(TableId.NONE, UPLOAD_NANOS_MAX, submit);
+        if (node.isPresent()
+                && node.get().isDraining()
+                && archive.hasUncompacted(node.get().node())) {
+            archive.flush(TableId.NONE, UPLOAD_NANOS_MAX, submit);
         } else {
             submit.run();
         }
     }
 
-    public void told(NeedTold answer) {
-        needs.told(answer);
+    public void onResponse(NeedReported answer) {
+        needs.onResponse(answer);
     }
 
     public void nodesChanged(NodeList nodes) {
-        feed.become(nodes);
+        feed.update(nodes);
     }
 
     /** Called when a node reports its replicas. A removed node is told that it was removed. */
-    public void heard(NodeId node) {
-        feed.heard(node);
+    public void onNodeReport(NodeId node) {
+        feed.onNodeReport(node);
     }
 
     /** Sends the list of nodes to the next node, if that is due. */
@@ -111,15 +113,15 @@ public final class NodeAdmin {
     }
 
     /** Queues a task that raises the feature level if it can, and tells the host the level. */
-    public void settleLevel() {
-        isSettlingLevel = true;
-        context.tasks().submit(new LevelTask(context, () -> isSettlingLevel = false));
+    public void updateLevel() {
+        isUpdatingLevel = true;
+        context.changeQueue().submit(new LevelTask(context, () -> isUpdatingLevel = false));
     }
 
     /** Raises the feature level if all nodes offer a higher one. */
     public void raiseLevelIfOffered() {
-        if (context.host().offeredLevel() > context.records().level() && !isSettlingLevel) {
-            settleLevel();
+        if (context.host().offeredLevel() > context.records().level() && !isUpdatingLevel) {
+            updateLevel();
         }
     }
 }

@@ -17,45 +17,45 @@ import java.util.Set;
  */
 final class NodeListFeed {
     private final AdminContext context;
-    private NodeList told;
+    private NodeList published;
     private int next;
-    private long tellAtNanos;
+    private long sendAtNanos;
 
-    NodeListFeed(AdminContext context, List<ClusterNode> founders) {
+    NodeListFeed(AdminContext context, List<ClusterNode> initialNodes) {
         this.context = context;
-        this.told = new NodeList(0, founders);
-        this.tellAtNanos = context.nowNanos();
+        this.published = new NodeList(0, initialNodes);
+        this.sendAtNanos = context.nowNanos();
     }
 
     /** Sends a changed list to all nodes, including those that it has removed. */
-    void become(NodeList nodes) {
-        if (nodes.version() != told.version()) {
-            Set<ClusterNode> all = new LinkedHashSet<>(told.nodes());
+    void update(NodeList nodes) {
+        if (nodes.version() != published.version()) {
+            Set<ClusterNode> all = new LinkedHashSet<>(published.nodes());
             all.addAll(nodes.nodes());
-            told = nodes;
+            published = nodes;
             all.stream()
                     .map(ClusterNode::node)
                     .distinct()
-                    .forEach(node -> tell(Address.admin(node)));
+                    .forEach(node -> sendTo(Address.admin(node)));
         }
     }
 
     void tick() {
-        if (told.version() > 0 && tellAtNanos - context.nowNanos() <= 0) {
-            tellAtNanos = context.nowNanos() + MemDsFeed.INTERVAL_NANOS;
-            next = (next + 1) % told.nodes().size();
-            tell(Address.admin(told.nodes().get(next).node()));
+        if (published.version() > 0 && sendAtNanos - context.nowNanos() <= 0) {
+            sendAtNanos = context.nowNanos() + MemDsFeed.INTERVAL_NANOS;
+            next = (next + 1) % published.nodes().size();
+            sendTo(Address.admin(published.nodes().get(next).node()));
         }
     }
 
     /** Tells a removed node that still reports replicas that it was removed. */
-    void heard(NodeId node) {
-        if (told.version() > 0 && told.find(node).isEmpty()) {
-            tell(Address.admin(node));
+    void onNodeReport(NodeId node) {
+        if (published.version() > 0 && published.find(node).isEmpty()) {
+            sendTo(Address.admin(node));
         }
     }
 
-    private void tell(Address node) {
-        context.send(node, new PushNodes(told));
+    private void sendTo(Address node) {
+        context.send(node, new PushNodes(published));
     }
 }

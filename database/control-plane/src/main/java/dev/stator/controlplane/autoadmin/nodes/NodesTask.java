@@ -22,7 +22,7 @@ abstract class NodesTask extends ClientTask {
 
     /** Returns the answer for the client, once the list of nodes is as requested. */
     AdminResponse response() {
-        return new Occupancy(context()).describe();
+        return new NodeOccupancy(context()).describe();
     }
 
     /** Ends the task without changing the list. */
@@ -39,7 +39,7 @@ abstract class NodesTask extends ClientTask {
         if (!emptyRemoved(before, after)) {
             context().after(POLL_NANOS, () -> write(before, after, event));
         } else if (!beginWriting()) {
-            feedListed();
+            resumePushes();
         } else {
             records()
                     .replace(
@@ -48,7 +48,7 @@ abstract class NodesTask extends ClientTask {
                             commit -> {
                                 if (commit == Commit.DONE) {
                                     context().nodesChanged();
-                                    context().journal().note(event);
+                                    context().eventLog().log(event);
                                     end(response());
                                 } else {
                                     notCommitted(commit);
@@ -62,7 +62,7 @@ abstract class NodesTask extends ClientTask {
         boolean areEmpty = true;
         for (ClusterNode node : before.nodes()) {
             if (after.find(node.node()).isEmpty()) {
-                areEmpty &= context().feed().empty(node.node());
+                areEmpty &= context().feed().clearNode(node.node());
             }
         }
         return areEmpty;
@@ -70,12 +70,12 @@ abstract class NodesTask extends ClientTask {
 
     @Override
     protected final void end(AdminResponse response) {
-        feedListed();
+        resumePushes();
         super.end(response);
     }
 
     /** A node that was emptied and stays is told the tables again. */
-    private void feedListed() {
-        context().feed().become(records().nodes().nodes());
+    private void resumePushes() {
+        context().feed().setNodes(records().nodes().nodes());
     }
 }

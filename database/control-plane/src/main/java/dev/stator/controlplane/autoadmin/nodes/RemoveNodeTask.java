@@ -28,13 +28,13 @@ import java.util.function.Consumer;
  */
 final class RemoveNodeTask extends NodesTask {
     private final ArchiveAdmin archive;
-    private final NeedPoll needs;
+    private final StreamNeedPoll needs;
     private final RemoveNode request;
 
     RemoveNodeTask(
             AdminContext context,
             ArchiveAdmin archive,
-            NeedPoll needs,
+            StreamNeedPoll needs,
             RemoveNode request,
             Consumer<AdminResponse> reply) {
         super(context, reply);
@@ -51,7 +51,7 @@ final class RemoveNodeTask extends NodesTask {
         Optional<ClusterNode> named = before.named(request.nodeName());
         Optional<String> obstacle = named.flatMap(node -> archive.obstacleOf(node.node()));
         if (records().level() < FeatureLevel.NODES_JOIN) {
-            fail(AdminErrors.NODES_STAY);
+            fail(AdminErrors.NO_NODE_CHANGES_YET);
         } else if (named.isEmpty()) {
             fail(AdminErrors.noSuchNode(request.nodeName()));
         } else if (named.get().roles().hostReplicas() && !isDrained(named.get())) {
@@ -62,14 +62,14 @@ final class RemoveNodeTask extends NodesTask {
                             "Node '%s' may have replicas of partitions whose leaders have not reported yet: try again, for up to five minutes"
                                     .formatted(request.nodeName())));
         } else if (!needed.isEmpty()) {
-            fail(AdminErrors.onlyOne(request.nodeName(), needed));
+            fail(AdminErrors.onlyNodeWithRole(request.nodeName(), needed));
         } else if (obstacle.isPresent()) {
             fail(
                     new ApiError.Validation(
                             "Node '%s' has changes that the archive lacks (%s): remove it when the archive works again, or stop it first to give them up"
                                     .formatted(request.nodeName(), obstacle.get())));
         } else if (!named.get().has(NodeRole.STORAGE)
-                || context().failures().isAway(named.get().node())
+                || context().failures().isDown(named.get().node())
                 || !hasStreams()) {
             remove(before, named.get());
         } else {
@@ -83,7 +83,7 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     private static String notDrained(ClusterNode node) {
-        return node.leaves()
+        return node.isDraining()
                 ? "Node '%s' is not drained yet: wait until 'stator admin nodes' shows no replica on it; 'stator admin events' shows what delays them"
                         .formatted(node.name())
                 : "Node '%1$s' is not drained: run 'stator admin drain %1$s' first, so that its replicas go to others"
@@ -91,7 +91,7 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     private boolean isDrained(ClusterNode node) {
-        return node.leaves() && new Occupancy(context()).isVacant(node.node());
+        return node.isDraining() && new NodeOccupancy(context()).isEmpty(node.node());
     }
 
     private void remove(NodeList before, ClusterNode node) {
@@ -113,10 +113,11 @@ final class RemoveNodeTask extends NodesTask {
                                     .formatted(request.nodeName())));
         } else if (untilMillis <= context().wallMillis()) {
             remove(before, node);
-        } else if (areAllStreamsHealed()) {
+        } else if (areAllStreamsRepairable()) {
             needs.ask(
                     node.node(),
-                    needy -> needy.ifPresentOrElse(this::refuseFor, () -> remove(before, node)));
+                    lacking ->
+                            lacking.ifPresentOrElse(this::refuseFor, () -> remove(before, node)));
         } else {
             fail(
                     new ApiError.Validation(
@@ -129,17 +130,17 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     /** The stream of a deleted table has no replicas that could fetch its records. */
-    private boolean areAllStreamsHealed() {
-        return records().level() >= FeatureLevel.HEALED_STREAMS
+    private boolean areAllStreamsRepairable() {
+        return records().level() >= FeatureLevel.STREAM_REPAIRS
                 && tables().dropped().isEmpty()
                 && tables().with(Trait.DELETING).values().stream()
                         .allMatch(record -> record.streams().isEmpty());
     }
 
-    private void refuseFor(NodeId needy) {
+    private void refuseFor(NodeId lacking) {
         fail(
                 new ApiError.Validation(
                         "Node '%s' has stream records that node '%s' may still lack: remove it when 'stator admin health --replicas' says healthy, or stop it first to give them up"
-                                .formatted(request.nodeName(), context().name(needy))));
+                                .formatted(request.nodeName(), context().name(lacking))));
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * waits until it answers again or counts as away, because it may have died a moment ago.
  */
 final class ReplaceTask extends NodesTask {
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final String name;
     private final long askedNanos;
@@ -42,12 +42,12 @@ final class ReplaceTask extends NodesTask {
             refuse(
                     "Node '%s' has no replicas that others could take: remove it instead"
                             .formatted(name));
-        } else if (isAway(named.get())) {
+        } else if (isDown(named.get())) {
             replace(before, named.get());
         } else if (context().failures().hasAnsweredAfter(named.get().node(), askedNanos)) {
             refuse("Node '%s' is alive: drain it instead, or stop it first".formatted(name));
         } else {
-            context().after(LOOK_AGAIN_NANOS, this::start);
+            context().after(POLL_NANOS, this::start);
         }
     }
 
@@ -56,12 +56,12 @@ final class ReplaceTask extends NodesTask {
             refuse(
                     "No node can take the replicas of node '%s': start one with the role storage in zone %s first, with --join"
                             .formatted(name, dead.zone()));
-        } else if (dead.leaves()) {
+        } else if (dead.isDraining()) {
             endUnchanged();
         } else {
             write(
                     before,
-                    before.with(dead.leaving(true)),
+                    before.with(dead.withDraining(true)),
                     "node '%s' is dead, and is replaced at an operator's request".formatted(name));
         }
     }
@@ -69,16 +69,16 @@ final class ReplaceTask extends NodesTask {
     /** Returns whether enough zones keep a storage node; in the dead node's zone it must be up. */
     private boolean hasSuccessor(ClusterNode dead, NodeList nodes) {
         return NodeList.with(NodeRole.STORAGE, nodes.nodes()).stream()
-                        .filter(node -> !node.leaves())
-                        .filter(node -> !node.zone().equals(dead.zone()) || !isAway(node))
+                        .filter(node -> !node.isDraining())
+                        .filter(node -> !node.zone().equals(dead.zone()) || !isDown(node))
                         .map(ClusterNode::zone)
                         .distinct()
                         .count()
                 >= Placement.REPLICAS;
     }
 
-    private boolean isAway(ClusterNode node) {
-        return context().failures().isAway(node.node());
+    private boolean isDown(ClusterNode node) {
+        return context().failures().isDown(node.node());
     }
 
     private void refuse(String reason) {

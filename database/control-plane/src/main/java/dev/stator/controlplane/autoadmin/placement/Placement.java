@@ -1,6 +1,6 @@
 package dev.stator.controlplane.autoadmin.placement;
 
-import dev.stator.controlplane.autoadmin.reports.Headroom;
+import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
@@ -37,13 +37,13 @@ public final class Placement {
      * strained.
      */
     public static Placement among(
-            List<ClusterNode> nodes, Predicate<NodeId> isAway, Headroom headroom) {
+            List<ClusterNode> nodes, Predicate<NodeId> isDown, FreeCapacity freeCapacity) {
         List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, nodes);
-        List<ClusterNode> staying = storing.stream().filter(node -> !node.leaves()).toList();
+        List<ClusterNode> staying = storing.stream().filter(node -> !node.isDraining()).toList();
         boolean isEnough = by(ClusterNode::zone, staying).size() >= REPLICAS;
         Comparator<ClusterNode> fittestFirst =
-                Comparator.<ClusterNode, Boolean>comparing(node -> isAway.test(node.node()))
-                        .thenComparing(node -> headroom.strain(node.node()));
+                Comparator.<ClusterNode, Boolean>comparing(node -> isDown.test(node.node()))
+                        .thenComparing(node -> freeCapacity.pressure(node.node()));
         List<List<ClusterNode>> zones = new ArrayList<>();
         for (List<ClusterNode> zone : by(ClusterNode::zone, isEnough ? staying : storing)) {
             ClusterNode fittest = Collections.min(zone, fittestFirst);
@@ -60,12 +60,12 @@ public final class Placement {
     }
 
     private static List<List<ClusterNode>> by(
-            Function<ClusterNode, String> place, List<ClusterNode> nodes) {
-        TreeMap<String, List<ClusterNode>> places = new TreeMap<>();
+            Function<ClusterNode, String> domainOf, List<ClusterNode> nodes) {
+        TreeMap<String, List<ClusterNode>> domains = new TreeMap<>();
         for (ClusterNode node : nodes) {
-            places.computeIfAbsent(place.apply(node), _ -> new ArrayList<>()).add(node);
+            domains.computeIfAbsent(domainOf.apply(node), _ -> new ArrayList<>()).add(node);
         }
-        return List.copyOf(places.values());
+        return List.copyOf(domains.values());
     }
 
     /** Returns the first node of each rack, then the second of each, and so on. */

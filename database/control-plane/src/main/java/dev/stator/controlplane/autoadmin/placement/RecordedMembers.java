@@ -26,12 +26,12 @@ final class RecordedMembers {
         this.context = context;
     }
 
-    boolean isQuiet() {
+    boolean isIdle() {
         return !isWriting;
     }
 
     void compare(ReplicaIndex.Group group) {
-        if (!presentMembers(group.partition()).equals(group.partition().members())) {
+        if (!currentMembers(group.partition()).equals(group.partition().members())) {
             outdated.add(group.table());
             if (!isWriting) {
                 writeNext();
@@ -44,13 +44,13 @@ final class RecordedMembers {
         if (isWriting) {
             context.change(
                     outdated.removeFirst(),
-                    record -> record.withMembers(this::presentMembers),
+                    record -> record.withMembers(this::currentMembers),
                     this::writeNext);
         }
     }
 
     /** An absent member stays in the record. */
-    private List<MemberDescriptor> presentMembers(PartitionDescriptor partition) {
+    private List<MemberDescriptor> currentMembers(PartitionDescriptor partition) {
         return context.routes()
                 .find(new GroupId(partition.groupId()))
                 .map(GroupRoute::members)

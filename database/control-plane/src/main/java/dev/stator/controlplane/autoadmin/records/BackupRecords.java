@@ -35,16 +35,16 @@ public final class BackupRecords extends SystemCollection<Backup.Key, Backup> {
     void checkReplacement(Backup before, Backup after) {
         Invariants.check(
                 before.isCreating()
-                        || after.state() instanceof Backup.GivenUp
-                        || (before.isLost() && before.moment().isEmpty())
-                        || before.moment().equals(after.moment()),
+                        || after.state() instanceof Backup.LossAccepted
+                        || (before.isLost() && before.restorePoint().isEmpty())
+                        || before.restorePoint().equals(after.restorePoint()),
                 "a finished backup loses its moment without an operator",
                 before.state(),
                 after.state());
         Invariants.check(
                 !before.isCreating()
                         || !after.isAvailable()
-                        || before.moment().equals(after.moment()),
+                        || before.restorePoint().equals(after.restorePoint()),
                 "a backup becomes available at another moment than the one that was checked",
                 before.state(),
                 after.state());

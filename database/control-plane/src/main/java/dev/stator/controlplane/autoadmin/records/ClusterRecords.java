@@ -5,7 +5,7 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.protocol.throttling.ThrottlingSetting;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * The cluster's metadata as the system group holds it: tables, nodes, feature level, events and the
  * counters of identifiers. An auto-admin reads it when its tenure begins. Only the current task of
- * the {@link TaskQueue} writes or reloads it.
+ * the {@link ChangeQueue} writes or reloads it.
  */
 public final class ClusterRecords {
     /** The largest number of nodes in a cluster. */
@@ -36,9 +36,9 @@ public final class ClusterRecords {
     private static final int GROUPS_PER_STEP = 2_048;
 
     private final SystemPartition partition;
-    private final Agenda agenda;
+    private final TaskQueue taskQueue;
     private final EndedGroups ended = new EndedGroups();
-    private final TaskQueue tasks;
+    private final ChangeQueue changeQueue;
     private final TableRecords tables;
     private final SystemRecord<ClusterLevel> level;
     private final SystemRecord<NodeList> nodes;
@@ -47,7 +47,7 @@ public final class ClusterRecords {
     private final SystemRecord<EpochRecord> epoch;
     private final SystemRecord<ProtectedTables> protectedTables;
     private final SystemRecord<JobList> jobs;
-    private final TransferRecords transfers;
+    private final ImportExportRecords importExports;
     private final BackupRecords backups;
 
     /** The stored counters, which are ahead of {@link #counters} by the reserved identifiers. */
@@ -58,38 +58,38 @@ public final class ClusterRecords {
 
     /**
      * @param writerName identifies this auto-admin and its term
-     * @param founders the nodes that formed the cluster
+     * @param initialNodes the nodes that formed the cluster
      */
     public ClusterRecords(
             String writerName,
             SystemPartition partition,
-            Agenda agenda,
-            List<ClusterNode> founders) {
+            TaskQueue taskQueue,
+            List<ClusterNode> initialNodes) {
         this.partition = partition;
-        this.agenda = agenda;
-        ConditionalWriter writer = new ConditionalWriter(writerName, partition, agenda);
-        tasks = new TaskQueue(agenda, () -> ended.settled(counters.nextGroup()));
+        this.taskQueue = taskQueue;
+        ConditionalWriter writer = new ConditionalWriter(writerName, partition, taskQueue);
+        changeQueue = new ChangeQueue(taskQueue, () -> ended.taskFinished(counters.nextGroup()));
         tables =
                 new TableRecords(
                         writer,
-                        new PartWriter(partition, agenda),
+                        new PartWriter(partition, taskQueue),
                         ended,
                         this::level,
                         this::counters);
         level = new SystemRecord<>(SystemItems.LEVEL_FORMAT, partition, writer);
-        nodes = new SystemRecord<>(SystemItems.nodesFormat(founders), partition, writer);
+        nodes = new SystemRecord<>(SystemItems.nodesFormat(initialNodes), partition, writer);
         throttling = new SystemRecord<>(ThrottlingItem.FORMAT, partition, writer);
         events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
         epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
         protectedTables = new SystemRecord<>(ProtectedTables.FORMAT, partition, writer);
         jobs = new SystemRecord<>(JobList.format(this::level), partition, writer);
-        transfers = new TransferRecords(partition, writer, this::level);
+        importExports = new ImportExportRecords(partition, writer, this::level);
         backups = new BackupRecords(partition, writer, this::level);
         reserved = new SystemRecord<>(SystemItems.COUNTERS_FORMAT, partition, writer);
     }
 
-    public TaskQueue tasks() {
-        return tasks;
+    public ChangeQueue changeQueue() {
+        return changeQueue;
     }
 
     public TableRecords tables() {
@@ -127,8 +127,8 @@ public final class ClusterRecords {
         return protectedTables.value();
     }
 
-    public TransferRecords transfers() {
-        return transfers;
+    public ImportExportRecords importExports() {
+        return importExports;
     }
 
     public BackupRecords backups() {
@@ -154,10 +154,10 @@ public final class ClusterRecords {
         return partition.isInDoubt();
     }
 
-    public void doubt(boolean doubts) {
-        partition.doubt(doubts);
-        if (doubts) {
-            tasks.turnAway();
+    public void setInDoubt(boolean isInDoubt) {
+        partition.setInDoubt(isInDoubt);
+        if (isInDoubt) {
+            changeQueue.redirect();
         }
     }
 
@@ -165,26 +165,26 @@ public final class ClusterRecords {
      * Confirms by a read that this auto-admin leads, and so that its records are current: the
      * system group serves consistent reads on its leader only.
      *
-     * @param inVain runs if no read is served within {@link #CONFIRM_NANOS}
+     * @param onTimeout runs if no read is served within {@link #CONFIRM_NANOS}
      */
-    public void confirm(Runnable then, Runnable inVain) {
-        confirm(agenda.nowNanos() + CONFIRM_NANOS, then, inVain);
+    public void confirm(Runnable then, Runnable onTimeout) {
+        confirm(taskQueue.nowNanos() + CONFIRM_NANOS, then, onTimeout);
     }
 
-    private void confirm(long deadlineNanos, Runnable then, Runnable inVain) {
-        Runnable proved = ended.beginProof();
+    private void confirm(long deadlineNanos, Runnable then, Runnable onTimeout) {
+        Runnable onConfirmed = ended.beginReadIndex();
         partition.call(
                 new PartitionRequest.Get(SystemItems.COUNTERS_KEY, true, Optional.empty()),
                 response -> {
                     if (response instanceof PartitionResponse.Served) {
-                        proved.run();
+                        onConfirmed.run();
                         then.run();
-                    } else if (agenda.nowNanos() - deadlineNanos >= 0) {
-                        inVain.run();
+                    } else if (taskQueue.nowNanos() - deadlineNanos >= 0) {
+                        onTimeout.run();
                     } else {
-                        agenda.after(
+                        taskQueue.after(
                                 SystemPartition.RETRY_NANOS,
-                                () -> confirm(deadlineNanos, then, inVain));
+                                () -> confirm(deadlineNanos, then, onTimeout));
                     }
                 });
     }
@@ -203,7 +203,7 @@ public final class ClusterRecords {
      * @param each then gets every table
      */
     public void load(Runnable stored, Consumer<TableRecord> each, Runnable then) {
-        Runnable tell =
+        Runnable notifyEach =
                 () -> {
                     stored.run();
                     inSteps(
@@ -220,14 +220,14 @@ public final class ClusterRecords {
                         read ->
                                 loadOthers(() ->
                                         inSteps(
-                                                tables.become(read).iterator(),
+                                                tables.replaceAll(read).iterator(),
                                                 tables::remember,
-                                                tell)));
+                                                notifyEach)));
     }
 
     private void loadOthers(Runnable then) {
         Counters reservedBefore = reserved.value();
-        loadAtOnce(
+        loadInParallel(
                 List.of(level, nodes, throttling, events, jobs, reserved),
                 () -> {
                     // The reserved identifiers stay usable unless another write has moved the
@@ -235,7 +235,7 @@ public final class ClusterRecords {
                     if (!reserved.value().equals(reservedBefore)) {
                         counters = reserved.value();
                     }
-                    loadTransfers(then);
+                    loadImportExports(then);
                 });
     }
 
@@ -264,7 +264,7 @@ public final class ClusterRecords {
     public void refresh(Consumer<List<TableRecord>> then) {
         partition.get(
                 SystemItems.COUNTERS_KEY,
-                _ -> findCreated(ended.doubted().iterator(), new ArrayList<>(), then));
+                _ -> findCreated(ended.tablesInDoubt().iterator(), new ArrayList<>(), then));
     }
 
     private void findCreated(
@@ -274,21 +274,22 @@ public final class ClusterRecords {
             then.accept(found);
             return;
         }
-        TableRecord doubted = rest.next();
+        TableRecord unresolved = rest.next();
         partition.get(
-                TableRecords.keyOf(doubted),
+                TableRecords.keyOf(unresolved),
                 item -> {
                     item.map(SystemItems::decodeTable)
-                            .filter(stored -> stored.id().equals(doubted.id()))
-                            .ifPresent(_ -> found.add(doubted));
+                            .filter(stored -> stored.id().equals(unresolved.id()))
+                            .ifPresent(_ -> found.add(unresolved));
                     findCreated(rest, found, then);
                 });
     }
 
     /** The archivist must never be told pins without those of running exports. */
-    private void loadTransfers(Runnable then) {
-        if (jobs().jobs().stream().anyMatch(job -> job.subject() instanceof Job.Transferring)) {
-            transfers.load(then);
+    private void loadImportExports(Runnable then) {
+        if (jobs().jobs().stream()
+                .anyMatch(job -> job.definition() instanceof Job.ImportingExporting)) {
+            importExports.load(then);
         } else {
             then.run();
         }
@@ -299,11 +300,11 @@ public final class ClusterRecords {
      * first, since the archivist must never be told pins without theirs.
      */
     public void loadEpoch(Runnable then) {
-        backups.load(() -> loadAtOnce(List.of(epoch, protectedTables), then));
+        backups.load(() -> loadInParallel(List.of(epoch, protectedTables), then));
     }
 
     /** Reads in parallel, because a new tenure serves nothing until all records are read. */
-    private static void loadAtOnce(List<SystemRecord<?>> records, Runnable then) {
+    private static void loadInParallel(List<SystemRecord<?>> records, Runnable then) {
         int[] left = {records.size()};
         for (SystemRecord<?> record : records) {
             record.load(() -> {
@@ -327,7 +328,7 @@ public final class ClusterRecords {
         Counters before = reserved.value();
         if (changed.areWithin(before)) {
             counters = changed;
-            agenda.next(() -> then.accept(Commit.DONE));
+            taskQueue.next(() -> then.accept(Commit.DONE));
             return;
         }
         Counters ahead =

@@ -6,7 +6,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,20 +23,20 @@ import java.util.function.Function;
  */
 final class ConditionalWriter {
     /** How long the item of a creation with an unknown outcome is looked for. */
-    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long RESOLVE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final String name;
     private final SystemPartition partition;
-    private final Agenda agenda;
+    private final TaskQueue taskQueue;
     private long writes;
 
     /**
      * @param name identifies this auto-admin and its term; every write id begins with it
      */
-    ConditionalWriter(String name, SystemPartition partition, Agenda agenda) {
+    ConditionalWriter(String name, SystemPartition partition, TaskQueue taskQueue) {
         this.name = name;
         this.partition = partition;
-        this.agenda = agenda;
+        this.taskQueue = taskQueue;
     }
 
     /**
@@ -65,8 +65,8 @@ final class ConditionalWriter {
         private final String writeId;
         private final Consumer<Commit> then;
         private boolean once;
-        private boolean doubtful;
-        private long settledAtNanos;
+        private boolean isIndeterminate;
+        private long resolveByNanos;
 
         private Write(
                 PlacementKey key,
@@ -96,10 +96,14 @@ final class ConditionalWriter {
             switch (response) {
                 case PartitionResponse.Written _ -> then.accept(Commit.DONE);
                 case PartitionResponse.ConditionFailed _ -> {
-                    if (doubtful) {
+                    if (isIndeterminate) {
                         partition.get(
                                 key,
-                                item -> then.accept(isMine(item) ? Commit.DONE : Commit.CONFLICT));
+                                item ->
+                                        then.accept(
+                                                showsThisWrite(item)
+                                                        ? Commit.DONE
+                                                        : Commit.CONFLICT));
                     } else {
                         then.accept(Commit.CONFLICT);
                     }
@@ -107,28 +111,28 @@ final class ConditionalWriter {
                 case PartitionResponse.OverCap _ ->
                         throw new IllegalStateException("the system group has no cap");
                 case PartitionResponse.Indeterminate _ -> {
-                    doubtful = true;
+                    isIndeterminate = true;
                     if (once) {
-                        settledAtNanos = agenda.nowNanos() + SETTLE_NANOS;
-                        settle();
+                        resolveByNanos = taskQueue.nowNanos() + RESOLVE_NANOS;
+                        resolveOutcome();
                     } else {
-                        agenda.after(SystemPartition.RETRY_NANOS, this::send);
+                        taskQueue.after(SystemPartition.RETRY_NANOS, this::send);
                     }
                 }
                 case PartitionResponse.NotLeader _,
                         PartitionResponse.NotHere _,
                         PartitionResponse.Overloaded _,
                         PartitionResponse.Unavailable _ -> {
-                    if (partition.isInDoubt() && !doubtful) {
+                    if (partition.isInDoubt() && !isIndeterminate) {
                         then.accept(Commit.REFUSED);
                     } else {
-                        agenda.after(SystemPartition.RETRY_NANOS, this::send);
+                        taskQueue.after(SystemPartition.RETRY_NANOS, this::send);
                     }
                 }
                 case PartitionResponse.Refused _,
                         PartitionResponse.Conflict _,
                         PartitionResponse.Finished _,
-                        PartitionResponse.Untimely _,
+                        PartitionResponse.TimestampRejected _,
                         PartitionResponse.ChangesRead _,
                         PartitionResponse.KeptChanges _,
                         PartitionResponse.ItemsRead _,
@@ -143,22 +147,22 @@ final class ConditionalWriter {
         }
 
         /** Returns whether the item is as this write leaves it; a delete leaves none. */
-        private boolean isMine(Optional<Item> item) {
+        private boolean showsThisWrite(Optional<Item> item) {
             return item.isPresent()
                     ? SystemItems.writeId(item.get()).equals(writeId)
                     : request.change() instanceof Change.Delete;
         }
 
-        private void settle() {
+        private void resolveOutcome() {
             partition.get(
                     key,
                     item -> {
                         if (item.isPresent()) {
-                            then.accept(isMine(item) ? Commit.DONE : Commit.CONFLICT);
-                        } else if (settledAtNanos - agenda.nowNanos() <= 0) {
+                            then.accept(showsThisWrite(item) ? Commit.DONE : Commit.CONFLICT);
+                        } else if (resolveByNanos - taskQueue.nowNanos() <= 0) {
                             then.accept(Commit.UNKNOWN);
                         } else {
-                            agenda.after(SystemPartition.RETRY_NANOS, this::settle);
+                            taskQueue.after(SystemPartition.RETRY_NANOS, this::resolveOutcome);
                         }
                     });
         }

@@ -4,7 +4,7 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.format.Dating;
+import dev.stator.protocol.format.TimeRecord;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -21,29 +21,30 @@ public record EarlierEpoch(
         long sinceMillis,
         long leftMillis,
         boolean wasMissing,
-        Seen seen,
+        LastSeen seen,
         Damage damage) {
     /**
      * What the cluster has last seen of an epoch.
      *
-     * @param place empty if that was never recorded
+     * @param location empty if that was never recorded
      * @param manifest a folder without a manifest of this number or a higher one is an old copy
      * @param untilMillis up to this moment the epoch is known to be this cluster's history. Beyond
      *     it, a copy of the cluster may have written it
      * @param retentionMillis the time by which things expired
      */
-    public record Seen(String place, long manifest, long untilMillis, long retentionMillis) {
-        public static final Seen NEVER = new Seen("", 0, 0, 0);
+    public record LastSeen(String location, long manifest, long untilMillis, long retentionMillis) {
+        public static final LastSeen NEVER = new LastSeen("", 0, 0, 0);
 
         void write(BinaryWriter out) {
-            out.writeString(place);
+            out.writeString(location);
             out.writeVarint(manifest);
             out.writeFixed64(untilMillis);
             out.writeFixed64(retentionMillis);
         }
 
-        static Seen read(BinaryReader in) {
-            return new Seen(in.readString(), in.readVarint(), in.readFixed64(), in.readFixed64());
+        static LastSeen read(BinaryReader in) {
+            return new LastSeen(
+                    in.readString(), in.readVarint(), in.readFixed64(), in.readFixed64());
         }
     }
 
@@ -83,7 +84,7 @@ public record EarlierEpoch(
         }
     }
 
-    public EarlierEpoch with(Seen next, Damage found) {
+    public EarlierEpoch with(LastSeen next, Damage found) {
         return new EarlierEpoch(epoch, sinceMillis, leftMillis, wasMissing, next, found);
     }
 
@@ -93,9 +94,10 @@ public record EarlierEpoch(
     }
 
     /** Returns whether a time lies far above the clock by which the epoch was left. */
-    public boolean isAboveClock(long millis) {
+    public boolean isAheadOfClock(long millis) {
         return leftMillis > 0
-                && TimeUnit.MILLISECONDS.toMicros(millis - leftMillis) > Dating.SHORT_JUMP_MICROS;
+                && TimeUnit.MILLISECONDS.toMicros(millis - leftMillis)
+                        > TimeRecord.SHORT_JUMP_MICROS;
     }
 
     /** Returns whether the longest window has passed the epoch. */
@@ -123,7 +125,7 @@ public record EarlierEpoch(
                 in.readFixed64(),
                 in.readFixed64(),
                 in.readBoolean(),
-                Seen.read(in),
+                LastSeen.read(in),
                 new Damage(in.readString(), readTables(in), readTables(in)));
     }
 

@@ -25,15 +25,15 @@ import java.util.TreeMap;
  */
 final class EndedGroups {
     /** How many living groups one slice spans. A range takes about three bytes. */
-    static final int SLICE_GROUPS = 1_024;
+    static final int PAGE_GROUPS = 1_024;
 
     private static final long START = Counters.FIRST.nextGroup();
 
     /** No unfinished task holds a group identifier below this one. */
-    private long settled = START;
+    private long finishedBelow = START;
 
-    /** The value of {@link #settled} before the leadership was last confirmed. */
-    private long proven = START;
+    /** The value of {@link #taskFinished} before the leadership was last confirmed. */
+    private long confirmedBelow = START;
 
     /** Groups of tables whose creation may yet take effect. */
     private final NavigableMap<GroupId, TableRecord> inDoubt = new TreeMap<>();
@@ -41,23 +41,23 @@ final class EndedGroups {
     private long next = START;
 
     /** Called between two tasks, with the lowest group identifier that is not allocated. */
-    void settled(long nextGroup) {
-        settled = nextGroup;
+    void taskFinished(long nextGroup) {
+        finishedBelow = nextGroup;
     }
 
     /** Returns the action to run if a read that begins after this call confirms the leadership. */
-    Runnable beginProof() {
-        long before = settled;
-        return () -> proven = Math.max(proven, before);
+    Runnable beginReadIndex() {
+        long before = finishedBelow;
+        return () -> confirmedBelow = Math.max(confirmedBelow, before);
     }
 
     /** Records that the write that creates the table was sent, and may still take effect. */
-    void doubt(TableRecord record) {
+    void addInDoubt(TableRecord record) {
         record.replicas().forEach(replica -> inDoubt.put(replica.group(), record));
     }
 
     /** Returns the tables whose creation may yet take effect. */
-    List<TableRecord> doubted() {
+    List<TableRecord> tablesInDoubt() {
         return inDoubt.values().stream().distinct().toList();
     }
 
@@ -71,25 +71,25 @@ final class EndedGroups {
     /**
      * Returns the next slice of the ended groups. Successive calls cycle through all of them.
      *
-     * @param living the groups of all tables
+     * @param live the groups of all tables
      */
-    GroupRanges nextSlice(NavigableSet<GroupId> living) {
+    GroupRanges nextPage(NavigableSet<GroupId> live) {
         List<GroupRanges.Range> ended = new ArrayList<>();
         long from = next;
-        for (int passed = 0; passed < SLICE_GROUPS && from < proven; passed++) {
+        for (int passed = 0; passed < PAGE_GROUPS && from < confirmedBelow; passed++) {
             long until =
-                    Math.min(firstFrom(from, living), firstFrom(from, inDoubt.navigableKeySet()));
+                    Math.min(firstFrom(from, live), firstFrom(from, inDoubt.navigableKeySet()));
             if (from < until) {
                 ended.add(new GroupRanges.Range(from, until - 1));
             }
             from = until + 1;
         }
-        next = from < proven ? from : START;
+        next = from < confirmedBelow ? from : START;
         return new GroupRanges(ended);
     }
 
     private long firstFrom(long from, NavigableSet<GroupId> groups) {
         GroupId first = groups.ceiling(new GroupId(from));
-        return first == null ? proven : Math.min(proven, first.value());
+        return first == null ? confirmedBelow : Math.min(confirmedBelow, first.value());
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.controlplane.autoadmin.records;
 
-import dev.stator.controlplane.autoadmin.records.EarlierEpoch.Seen;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch.LastSeen;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
@@ -9,7 +9,7 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ public record EpochRecord(
         String cause,
         boolean hasManifest,
         List<Long> tokens,
-        Seen seen,
+        LastSeen seen,
         List<EarlierEpoch> earlier,
         List<Loss> lost) {
     /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
@@ -48,7 +48,7 @@ public record EpochRecord(
     private static final int UNUSED_BYTES = 41;
 
     public static final EpochRecord NONE =
-            new EpochRecord(0, 0, 0, "", false, List.of(), Seen.NEVER, List.of(), List.of());
+            new EpochRecord(0, 0, 0, "", false, List.of(), LastSeen.NEVER, List.of(), List.of());
 
     private static final AttributeValue.S KIND = new AttributeValue.S("archive");
     private static final AttributeValue.S NAME = new AttributeValue.S("epoch");
@@ -96,7 +96,7 @@ public record EpochRecord(
                 why,
                 false,
                 List.of(token),
-                Seen.NEVER,
+                LastSeen.NEVER,
                 earlier,
                 lost);
     }
@@ -107,7 +107,7 @@ public record EpochRecord(
     }
 
     /** Returns the same version with another history. */
-    public EpochRecord with(Seen next, List<EarlierEpoch> before) {
+    public EpochRecord with(LastSeen next, List<EarlierEpoch> before) {
         return with(next, before, lost);
     }
 
@@ -121,7 +121,7 @@ public record EpochRecord(
         return with(seen, earlier, first.values().stream().limit(LOST_MAX).toList());
     }
 
-    private EpochRecord with(Seen next, List<EarlierEpoch> old, List<Loss> all) {
+    private EpochRecord with(LastSeen next, List<EarlierEpoch> old, List<Loss> all) {
         return new EpochRecord(
                 version, epoch, sinceMillis, cause, hasManifest, tokens, next, old, all);
     }
@@ -161,7 +161,7 @@ public record EpochRecord(
                 TOKENS,
                 new AttributeValue.L(
                         tokens.stream().<AttributeValue>map(SystemItems::number).toList()));
-        if (!seen.equals(Seen.NEVER) || !earlier.isEmpty() || !lost.isEmpty()) {
+        if (!seen.equals(LastSeen.NEVER) || !earlier.isEmpty() || !lost.isEmpty()) {
             BinaryWriter out = new BinaryWriter();
             seen.write(out);
             out.writeVarint(earlier.size());
@@ -177,13 +177,13 @@ public record EpochRecord(
     }
 
     public static EpochRecord decode(Item item) {
-        Seen seen = Seen.NEVER;
+        LastSeen seen = LastSeen.NEVER;
         List<EarlierEpoch> earlier = List.of();
         List<Loss> lost = List.of();
 
         if (item.get(HISTORY) instanceof AttributeValue.B(Bytes bytes)) {
             BinaryReader in = new BinaryReader(bytes);
-            seen = Seen.read(in);
+            seen = LastSeen.read(in);
             earlier = Stream.generate(() -> EarlierEpoch.read(in)).limit(in.readCount(1)).toList();
             lost = Stream.generate(() -> readLoss(in)).limit(in.readCount(1)).toList();
             in.skip(UNUSED_BYTES);

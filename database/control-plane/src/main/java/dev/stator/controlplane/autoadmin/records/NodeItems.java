@@ -26,7 +26,7 @@ final class NodeItems {
     private static final String ZONE = "Zone";
     private static final String NAME = "Name";
     private static final String RPC = "Rpc";
-    private static final String LEAVES = "Leaves";
+    private static final String DRAINING = "Leaves";
     private static final String ROLES = "Roles";
     private static final String RACK = "Rack";
 
@@ -40,8 +40,8 @@ final class NodeItems {
             entry.put(ZONE, new AttributeValue.S(node.zone()));
             entry.put(NAME, new AttributeValue.S(node.name()));
             entry.put(RPC, new AttributeValue.S(node.rpc()));
-            if (node.leaves()) {
-                entry.put(LEAVES, new AttributeValue.Bool(true));
+            if (node.isDraining()) {
+                entry.put(DRAINING, new AttributeValue.Bool(true));
             }
             if (!node.roles().equals(NodeRoles.ALL)) {
                 entry.put(ROLES, encode(node.roles()));
@@ -67,7 +67,7 @@ final class NodeItems {
                             SystemItems.string(entry, ZONE),
                             SystemItems.string(entry, NAME),
                             SystemItems.string(entry, RPC),
-                            entry.get(LEAVES) != null,
+                            entry.get(DRAINING) != null,
                             roles(SystemItems.list(entry, ROLES)),
                             entry.get(RACK) == null ? "" : SystemItems.string(entry, RACK)));
         }

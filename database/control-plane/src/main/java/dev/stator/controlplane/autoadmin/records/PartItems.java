@@ -16,7 +16,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.key.XxHash64;
 import dev.stator.model.table.TableDescriptorCodec;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -129,10 +129,10 @@ final class PartItems {
         TableDescriptorCodec.toItem(part.partition()).attributes().forEach(item::put);
         List<AttributeValue> shards = new ArrayList<>();
         part.shards()
-                .forEach((stream, line) -> {
+                .forEach((stream, sequence) -> {
                     AttributesBuilder entry = new AttributesBuilder(2);
                     entry.put(STREAM, SystemItems.number(stream));
-                    entry.put(BOUNDS, StreamItems.encodeBounds(NEVER, List.of(line)));
+                    entry.put(BOUNDS, StreamItems.encodeBounds(NEVER, List.of(sequence)));
                     shards.add(entry.toMap());
                 });
         item.put(SHARDS, new AttributeValue.L(shards));
@@ -140,7 +140,7 @@ final class PartItems {
     }
 
     static PartitionPart decodePartition(Item item) {
-        SortedMap<Integer, StreamShardLine> shards = new TreeMap<>();
+        SortedMap<Integer, StreamShardSequence> shards = new TreeMap<>();
         for (AttributeValue element : SystemItems.list(item, SHARDS)) {
             if (!(element instanceof AttributeValue.M(var attributes))) {
                 throw new MalformedEncodingException("not the shards of a stream");
@@ -148,7 +148,7 @@ final class PartItems {
             Item entry = new Item(attributes);
             int stream = Math.toIntExact(SystemItems.number(entry, STREAM));
             StreamItems.decodeBounds(NEVER, SystemItems.list(entry, BOUNDS))
-                    .forEach(line -> shards.put(stream, line));
+                    .forEach(sequence -> shards.put(stream, sequence));
         }
         return new PartitionPart(
                 new TableId(SystemItems.number(item, OWNER)),

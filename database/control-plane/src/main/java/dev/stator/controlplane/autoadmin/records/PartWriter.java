@@ -5,7 +5,7 @@ import dev.stator.model.expression.Condition;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,21 +28,21 @@ final class PartWriter {
     private static final int UNUSED_MAX = 1_000_000;
 
     private final SystemPartition partition;
-    private final Agenda agenda;
+    private final TaskQueue taskQueue;
 
     private final SequencedSet<PartName> unused = new LinkedHashSet<>();
     private int deleting;
 
-    PartWriter(SystemPartition partition, Agenda agenda) {
+    PartWriter(SystemPartition partition, TaskQueue taskQueue) {
         this.partition = partition;
-        this.agenda = agenda;
+        this.taskQueue = taskQueue;
     }
 
     /**
      * @param refused runs if the leadership is in doubt and some parts may not be written
      */
     void write(List<Item> parts, Runnable written, Runnable refused) {
-        new Writing(parts.iterator(), written, refused).goOn();
+        new Writing(parts.iterator(), written, refused).proceed();
     }
 
     /** Deletes the parts in the background. */
@@ -82,7 +82,7 @@ final class PartWriter {
                             if (partition.isInDoubt()) {
                                 then.accept(false);
                             } else {
-                                agenda.after(
+                                taskQueue.after(
                                         SystemPartition.RETRY_NANOS,
                                         () -> send(key, change, isNotDone, then));
                             }
@@ -96,7 +96,7 @@ final class PartWriter {
         private final Iterator<Item> parts;
         private final Runnable written;
         private final Runnable refused;
-        private int underWay;
+        private int inFlight;
         private boolean areAllWritten = true;
 
         Writing(Iterator<Item> parts, Runnable written, Runnable refused) {
@@ -105,25 +105,25 @@ final class PartWriter {
             this.refused = refused;
         }
 
-        void goOn() {
-            while (areAllWritten && underWay < WRITES_MAX && parts.hasNext()) {
+        void proceed() {
+            while (areAllWritten && inFlight < WRITES_MAX && parts.hasNext()) {
                 Item part = parts.next();
-                underWay++;
+                inFlight++;
                 send(
                         SystemItems.keyOf(part),
                         new PartitionRequest.Change.Put(part),
                         SystemItems.ABSENT,
                         this::ended);
             }
-            if (underWay == 0) {
+            if (inFlight == 0) {
                 (areAllWritten ? written : refused).run();
             }
         }
 
         private void ended(boolean isWritten) {
-            underWay--;
+            inFlight--;
             areAllWritten &= isWritten;
-            goOn();
+            proceed();
         }
     }
 }

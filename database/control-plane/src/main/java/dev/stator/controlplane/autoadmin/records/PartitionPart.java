@@ -3,7 +3,7 @@ package dev.stator.controlplane.autoadmin.records;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
  * @param shards the partition's stream shards, by the position of their stream in the record
  */
 record PartitionPart(
-        TableId owner, PartitionDescriptor partition, SortedMap<Integer, StreamShardLine> shards) {
+        TableId owner,
+        PartitionDescriptor partition,
+        SortedMap<Integer, StreamShardSequence> shards) {
     /** Returns the parts of a record in the order of their groups, so a new one is usually last. */
     static List<PartitionPart> allOf(TableRecord record) {
         List<PartitionPart> all = new ArrayList<>();
@@ -38,14 +40,14 @@ record PartitionPart(
         return all;
     }
 
-    private static SortedMap<Integer, StreamShardLine> shardsAt(
+    private static SortedMap<Integer, StreamShardSequence> shardsAt(
             int position, List<StreamRecord> streams) {
         if (streams.isEmpty()) {
             return Collections.emptySortedMap();
         }
-        SortedMap<Integer, StreamShardLine> shards = new TreeMap<>();
+        SortedMap<Integer, StreamShardSequence> shards = new TreeMap<>();
         for (int stream = 0; stream < streams.size(); stream++) {
-            List<StreamShardLine> bounds = streams.get(stream).bounds();
+            List<StreamShardSequence> bounds = streams.get(stream).bounds();
             if (!bounds.isEmpty()) {
                 shards.put(stream, bounds.get(position));
             }
@@ -54,28 +56,28 @@ record PartitionPart(
     }
 
     /** Reverses {@link #allOf}: returns the whole record, given its outline and its parts. */
-    static TableRecord joined(TableRecord outline, List<PartitionPart> all) {
+    static TableRecord joined(TableRecord header, List<PartitionPart> all) {
         Map<TableId, List<PartitionPart>> byOwner =
                 all.stream()
                         .sorted(Comparator.comparing(part -> part.partition().range().from()))
                         .collect(Collectors.groupingBy(PartitionPart::owner));
         TableDescriptor table =
-                outline.table()
+                header.table()
                         .withPartitions(owner ->
                                 byOwner.getOrDefault(owner, List.of()).stream()
                                         .map(PartitionPart::partition)
                                         .toList());
         List<StreamRecord> streams = new ArrayList<>();
-        for (StreamRecord stream : outline.streams()) {
+        for (StreamRecord stream : header.streams()) {
             int position = streams.size();
             streams.add(
                     stream.with(
-                            byOwner.getOrDefault(outline.id(), List.of()).stream()
+                            byOwner.getOrDefault(header.id(), List.of()).stream()
                                     .map(part -> part.shards().get(position))
                                     .filter(Objects::nonNull)
                                     .toList()));
         }
-        return outline.withParts(table, streams);
+        return header.withParts(table, streams);
     }
 
     long group() {

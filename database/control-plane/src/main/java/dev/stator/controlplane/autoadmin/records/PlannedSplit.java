@@ -22,11 +22,11 @@ import java.util.List;
  * parent's log has made or declined it.
  *
  * @param key the lowest key of the child
- * @param first the member that is to lead the child
+ * @param preferredLeader the member that is to lead the child
  * @param reason the cause, as operators see it
  */
 public record PlannedSplit(
-        GroupId parent, GroupId child, PlacementKey key, NodeId first, String reason) {
+        GroupId parent, GroupId child, PlacementKey key, NodeId preferredLeader, String reason) {
     private static final String PARENT = "Parent";
     private static final String CHILD = "Child";
     private static final String KEY = "Key";
@@ -37,7 +37,7 @@ public record PlannedSplit(
         entry.put(PARENT, new AttributeValue.N(DecimalNumber.of(parent.value())));
         entry.put(CHILD, new AttributeValue.N(DecimalNumber.of(child.value())));
         entry.put(KEY, new AttributeValue.B(key.bytes()));
-        entry.put(SystemItems.NODE, new AttributeValue.B(SystemItems.encode(first)));
+        entry.put(SystemItems.NODE, new AttributeValue.B(SystemItems.encode(preferredLeader)));
         entry.put(REASON, new AttributeValue.S(reason));
         return entry.toMap();
     }
@@ -57,7 +57,7 @@ public record PlannedSplit(
     }
 
     /** Returns the index of the parent among the partitions; negative if it is not among them. */
-    public int placeIn(List<PartitionDescriptor> partitions) {
+    public int indexIn(List<PartitionDescriptor> partitions) {
         for (int i = 0; i < partitions.size(); i++) {
             if (partitions.get(i).groupId() == parent.value()) {
                 return i;
@@ -67,33 +67,36 @@ public record PlannedSplit(
     }
 
     /** Returns the partitions as they are after the split. */
-    List<PartitionDescriptor> madeIn(List<PartitionDescriptor> partitions) {
-        int place = placeIn(partitions);
-        if (place < 0) {
+    List<PartitionDescriptor> applyTo(List<PartitionDescriptor> partitions) {
+        int index = indexIn(partitions);
+        if (index < 0) {
             return partitions;
         }
-        PartitionDescriptor whole = partitions.get(place);
+        PartitionDescriptor original = partitions.get(index);
         Invariants.check(
-                whole.range().contains(key), "a split is outside its parent", whole.range(), key);
-        List<MemberDescriptor> members = new ArrayList<>(whole.members());
+                original.range().contains(key),
+                "a split is outside its parent",
+                original.range(),
+                key);
+        List<MemberDescriptor> members = new ArrayList<>(original.members());
         members.sort(
-                Comparator.comparing(
-                        member -> !new NodeId(member.nodeHigh(), member.nodeLow()).equals(first)));
-        List<PartitionDescriptor> made = new ArrayList<>(partitions);
-        made.set(
-                place,
+                Comparator.comparing(member ->
+                        !new NodeId(member.nodeHigh(), member.nodeLow()).equals(preferredLeader)));
+        List<PartitionDescriptor> result = new ArrayList<>(partitions);
+        result.set(
+                index,
                 new PartitionDescriptor(
-                        whole.partitionId(),
-                        new KeyRange(whole.range().from(), key),
-                        whole.groupId(),
-                        whole.members()));
-        made.add(
-                place + 1,
+                        original.partitionId(),
+                        new KeyRange(original.range().from(), key),
+                        original.groupId(),
+                        original.members()));
+        result.add(
+                index + 1,
                 new PartitionDescriptor(
                         child.value(),
-                        new KeyRange(key, whole.range().to()),
+                        new KeyRange(key, original.range().to()),
                         child.value(),
                         members));
-        return made;
+        return result;
     }
 }

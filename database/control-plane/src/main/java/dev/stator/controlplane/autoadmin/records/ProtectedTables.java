@@ -20,10 +20,10 @@ import java.util.TreeSet;
  *
  * @param version rises with every change; zero while there is no item
  * @param sinceMillis the latest time at which one of them had got its point-in-time recovery
- * @param isCheckHeldUp whether an outage has held up a check of the objects, which has not ended
+ * @param isCheckStalled whether an outage has held up a check of the objects, which has not ended
  */
 public record ProtectedTables(
-        long version, long sinceMillis, SortedSet<TableId> tables, boolean isCheckHeldUp) {
+        long version, long sinceMillis, SortedSet<TableId> tables, boolean isCheckStalled) {
     /** This bound keeps the record within one item. */
     public static final int TABLES_MAX = 100_000;
 
@@ -34,7 +34,7 @@ public record ProtectedTables(
     private static final String TABLES = "Tables";
 
     private static final String SINCE = "Since";
-    private static final String CHECK_HELD_UP = "CheckHeldUp";
+    private static final String CHECK_STALLED = "CheckHeldUp";
 
     static final RecordFormat<ProtectedTables> FORMAT =
             new RecordFormat<>(
@@ -68,8 +68,8 @@ public record ProtectedTables(
         item.put(SystemItems.SORT_KEY, NAME);
         item.put(TABLES, new AttributeValue.B(out.toBytes()));
         item.put(SINCE, SystemItems.number(sinceMillis));
-        if (isCheckHeldUp) {
-            item.put(CHECK_HELD_UP, SystemItems.number(1));
+        if (isCheckStalled) {
+            item.put(CHECK_STALLED, SystemItems.number(1));
         }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
         item.put(SystemItems.WRITE_ID, new AttributeValue.S(writeId));
@@ -90,6 +90,6 @@ public record ProtectedTables(
                 SystemItems.number(item, SystemItems.RECORD_VERSION),
                 SystemItems.number(item, SINCE),
                 tables,
-                item.get(CHECK_HELD_UP) != null);
+                item.get(CHECK_STALLED) != null);
     }
 }

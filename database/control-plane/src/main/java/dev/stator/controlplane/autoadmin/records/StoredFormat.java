@@ -9,7 +9,7 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.messages.DerivedCodec;
 import java.util.function.BiConsumer;
@@ -28,8 +28,9 @@ record StoredFormat<V>(
         String noun, BiConsumer<BinaryWriter, V> write, Function<BinaryReader, V> read) {
     static final StoredFormat<Backup> BACKUP =
             new StoredFormat<>("backup", DerivedCodec::writeBackup, DerivedCodec::readBackup);
-    static final StoredFormat<Transfer> TRANSFER =
-            new StoredFormat<>("transfer", DerivedCodec::writeTransfer, DerivedCodec::readTransfer);
+    static final StoredFormat<ImportExport> TRANSFER =
+            new StoredFormat<>(
+                    "transfer", DerivedCodec::writeImportExport, DerivedCodec::readImportExport);
     static final StoredFormat<Job> JOB =
             new StoredFormat<>("job", DerivedCodec::writeJob, DerivedCodec::readJob);
 

@@ -32,7 +32,7 @@ final class StoredTables {
             new PartitionRequest.PageBounds(1_000, 1 << 20);
 
     /** A record, and the items that hold its partitions. */
-    record Stored(TableRecord record, TableParts parts) {}
+    record StoredTable(TableRecord record, TableParts parts) {}
 
     /** One version of a record. */
     record Version(TableId table, long version) {}
@@ -41,14 +41,14 @@ final class StoredTables {
     private final Map<PartName, PartitionPart> partitions = new LinkedHashMap<>();
 
     private final Map<PartName, List<PartName>> pages = new LinkedHashMap<>();
-    private final NavigableMap<TableId, Stored> live = new TreeMap<>();
-    private final NavigableMap<TableId, Stored> dropped = new TreeMap<>();
+    private final NavigableMap<TableId, StoredTable> live = new TreeMap<>();
+    private final NavigableMap<TableId, StoredTable> dropped = new TreeMap<>();
     private final Set<Version> incompleteBefore;
 
     /** The versions of which this read lacks a part. The set is never iterated. */
     private final Set<Version> incomplete = new HashSet<>();
 
-    private final List<TableRecord> hollow = new ArrayList<>();
+    private final List<TableRecord> droppedWithoutParts = new ArrayList<>();
     private boolean isTorn;
 
     StoredTables() {
@@ -96,9 +96,9 @@ final class StoredTables {
      */
     void addTable(Item item) {
         TableRecord record = SystemItems.decodeTable(item);
-        Optional<Stored> whole = joined(record, item);
-        if (whole.isPresent()) {
-            live.put(record.id(), claim(whole.get()));
+        Optional<StoredTable> complete = joined(record, item);
+        if (complete.isPresent()) {
+            live.put(record.id(), takeParts(complete.get()));
         } else if (isLacking(record)) {
             throw new MalformedEncodingException(
                     "the system group lacks a partition of table " + record.table().name());
@@ -113,11 +113,11 @@ final class StoredTables {
         if (live.containsKey(record.id())) {
             return;
         }
-        Optional<Stored> whole = joined(record, item);
-        if (whole.isPresent()) {
-            dropped.put(record.id(), claim(whole.get()));
+        Optional<StoredTable> complete = joined(record, item);
+        if (complete.isPresent()) {
+            dropped.put(record.id(), takeParts(complete.get()));
         } else if (isLacking(record)) {
-            hollow.add(record);
+            droppedWithoutParts.add(record);
         }
     }
 
@@ -133,12 +133,12 @@ final class StoredTables {
     }
 
     /** Returns a record with its partitions, or empty if a part was not added. */
-    Optional<Stored> joined(TableRecord record, Item item) {
+    Optional<StoredTable> joined(TableRecord record, Item item) {
         List<PartName> pageNames = PartItems.pagesOf(record.id(), item);
         if (pageNames.isEmpty()) {
-            return Optional.of(new Stored(record, TableParts.NONE));
+            return Optional.of(new StoredTable(record, TableParts.NONE));
         }
-        List<TableParts.Named> named = new ArrayList<>();
+        List<TableParts.NamedPart> named = new ArrayList<>();
         for (PartName pageName : pageNames) {
             List<PartName> page = pages.get(pageName);
             if (page == null) {
@@ -149,25 +149,26 @@ final class StoredTables {
                 if (part == null) {
                     return Optional.empty();
                 }
-                named.add(new TableParts.Named(name, part));
+                named.add(new TableParts.NamedPart(name, part));
             }
         }
-        List<PartitionPart> all = named.stream().map(TableParts.Named::part).toList();
+        List<PartitionPart> all = named.stream().map(TableParts.NamedPart::part).toList();
         return Optional.of(
-                new Stored(PartitionPart.joined(record, all), new TableParts(pageNames, named)));
+                new StoredTable(
+                        PartitionPart.joined(record, all), new TableParts(pageNames, named)));
     }
 
-    private Stored claim(Stored table) {
+    private StoredTable takeParts(StoredTable table) {
         table.parts().pages().forEach(pages::remove);
         table.parts().partitions().forEach(named -> partitions.remove(named.name()));
         return table;
     }
 
-    Collection<Stored> live() {
+    Collection<StoredTable> live() {
         return live.values();
     }
 
-    Collection<Stored> dropped() {
+    Collection<StoredTable> dropped() {
         return dropped.values();
     }
 
@@ -175,8 +176,8 @@ final class StoredTables {
      * Returns the dropped tables whose parts are gone. A deposed auto-admin wrote them after its
      * successor had forgotten them.
      */
-    List<TableRecord> hollow() {
-        return hollow;
+    List<TableRecord> droppedWithoutParts() {
+        return droppedWithoutParts;
     }
 
     /** Returns the parts that no record will ever name again. */
@@ -189,7 +190,7 @@ final class StoredTables {
 
     /** Returns whether a write of the table's item that names the part may still be in flight. */
     private boolean mayYetBeNamed(PartName name) {
-        Stored table = live.get(name.table());
+        StoredTable table = live.get(name.table());
         return table != null && name.version() > table.record().version();
     }
 }

@@ -8,8 +8,8 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableSettings;
 import dev.stator.protocol.streams.StreamBounds;
-import dev.stator.protocol.streams.StreamShardLine;
 import dev.stator.protocol.streams.StreamShardName;
+import dev.stator.protocol.streams.StreamShardSequence;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,36 +103,37 @@ final class StreamItems {
         return new StreamResource(tags, SystemItems.policy(entry));
     }
 
-    static AttributeValue encodeBounds(long createdAtMillis, List<StreamShardLine> bounds) {
+    static AttributeValue encodeBounds(long createdAtMillis, List<StreamShardSequence> bounds) {
         List<AttributeValue> encoded = new ArrayList<>();
-        for (StreamShardLine line : bounds) {
-            if (line.equals(StreamShardLine.NONE)) {
+        for (StreamShardSequence sequence : bounds) {
+            if (sequence.equals(StreamShardSequence.NONE)) {
                 encoded.add(new AttributesBuilder().toMap());
                 continue;
             }
-            StreamShardLine.Opening first = line.openings().getFirst();
+            StreamShardSequence.Opening first = sequence.openings().getFirst();
             AttributesBuilder entry = new AttributesBuilder(2);
             entry.put(SINCE, number(first.sinceLsn()));
-            if (!line.isOpen()) {
-                entry.put(UNTIL, number(line.untilLsn()));
+            if (!sequence.isOpen()) {
+                entry.put(UNTIL, number(sequence.untilLsn()));
             }
-            if (!line.isAsItBegan(createdAtMillis)) {
+            if (!sequence.hasOnlyFirstShard(createdAtMillis)) {
                 entry.put(OPENED_AT, number(first.atMillis()));
-                line.origin()
+                sequence.origin()
                         .ifPresent(origin -> {
                             entry.put(PARENT_GROUP, number(origin.groupId()));
                             entry.put(PARENT_OPENED_AT, number(origin.openedAtMillis()));
                         });
-                entry.put(LATER, encodeLater(line));
+                entry.put(LATER, encodeLater(sequence));
             }
             encoded.add(entry.toMap());
         }
         return new AttributeValue.L(encoded);
     }
 
-    private static AttributeValue encodeLater(StreamShardLine line) {
+    private static AttributeValue encodeLater(StreamShardSequence sequence) {
         List<AttributeValue> encoded = new ArrayList<>();
-        for (StreamShardLine.Opening opening : line.openings().subList(1, line.openings().size())) {
+        for (StreamShardSequence.Opening opening :
+                sequence.openings().subList(1, sequence.openings().size())) {
             AttributesBuilder entry = new AttributesBuilder(2);
             entry.put(SINCE, number(opening.sinceLsn()));
             entry.put(OPENED_AT, number(opening.atMillis()));
@@ -177,19 +178,20 @@ final class StreamItems {
         throw new MalformedEncodingException("not a view type: " + name);
     }
 
-    static List<StreamShardLine> decodeBounds(long createdAtMillis, List<AttributeValue> encoded) {
-        List<StreamShardLine> bounds = new ArrayList<>();
+    static List<StreamShardSequence> decodeBounds(
+            long createdAtMillis, List<AttributeValue> encoded) {
+        List<StreamShardSequence> bounds = new ArrayList<>();
         for (AttributeValue element : encoded) {
             Item entry = entry(element);
             if (entry.get(SINCE) == null) {
-                bounds.add(StreamShardLine.NONE);
+                bounds.add(StreamShardSequence.NONE);
                 continue;
             }
             boolean isAsItBegan = entry.get(LATER) == null;
-            List<StreamShardLine.Opening> openings = new ArrayList<>();
+            List<StreamShardSequence.Opening> openings = new ArrayList<>();
             openings.add(
                     isAsItBegan
-                            ? new StreamShardLine.Opening(
+                            ? new StreamShardSequence.Opening(
                                     SystemItems.number(entry, SINCE), createdAtMillis)
                             : opening(entry));
             if (!isAsItBegan) {
@@ -197,7 +199,7 @@ final class StreamItems {
                         .forEach(later -> openings.add(opening(entry(later))));
             }
             bounds.add(
-                    new StreamShardLine(
+                    new StreamShardSequence(
                             entry.get(PARENT_GROUP) == null
                                     ? Optional.empty()
                                     : Optional.of(
@@ -212,8 +214,8 @@ final class StreamItems {
         return bounds;
     }
 
-    private static StreamShardLine.Opening opening(Item entry) {
-        return new StreamShardLine.Opening(
+    private static StreamShardSequence.Opening opening(Item entry) {
+        return new StreamShardSequence.Opening(
                 SystemItems.number(entry, SINCE), SystemItems.number(entry, OPENED_AT));
     }
 

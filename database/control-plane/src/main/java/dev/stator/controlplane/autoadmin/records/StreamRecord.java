@@ -6,7 +6,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.protocol.streams.StreamDescriptor;
 import dev.stator.protocol.streams.StreamName;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ public record StreamRecord(
         TableSettings.Stream settings,
         long createdAtMillis,
         @Nullable Long endedAtMillis,
-        List<StreamShardLine> bounds,
+        List<StreamShardSequence> bounds,
         StreamResource resource,
         boolean hasEnds) {
     public StreamRecord {
@@ -40,7 +40,7 @@ public record StreamRecord(
             TableSettings.Stream settings,
             long createdAtMillis,
             @Nullable Long endedAtMillis,
-            List<StreamShardLine> bounds,
+            List<StreamShardSequence> bounds,
             StreamResource resource) {
         this(settings, createdAtMillis, endedAtMillis, bounds, resource, false);
     }
@@ -54,7 +54,7 @@ public record StreamRecord(
     }
 
     /** Returns whether all partitions know that the stream has begun or, if disabled, has ended. */
-    public boolean isSettled() {
+    public boolean isConfirmed() {
         return settings.enabled() ? !bounds.isEmpty() : endedAtMillis != null;
     }
 
@@ -75,28 +75,28 @@ public record StreamRecord(
     /**
      * Returns the bounds for a partition that does not answer: the stream keeps all that it wrote.
      */
-    public StreamBounds untoldBounds(int partition) {
+    public StreamBounds unreportedBounds(int partition) {
         long since = partition < bounds.size() ? bounds.get(partition).last().sinceLsn() : 0;
-        return new StreamBounds(label(), since, StreamBounds.UNTOLD);
+        return new StreamBounds(label(), since, StreamBounds.UNKNOWN_END);
     }
 
     /** Returns the stream after all partitions have reported these bounds of their last shards. */
-    StreamRecord settled(List<StreamBounds> known, long nowMillis) {
-        if (isSettled()) {
+    StreamRecord confirmed(List<StreamBounds> known, long nowMillis) {
+        if (isConfirmed()) {
             return this;
         }
-        List<StreamShardLine> lines = new ArrayList<>();
+        List<StreamShardSequence> sequences = new ArrayList<>();
         for (int i = 0; i < known.size(); i++) {
-            lines.add(
+            sequences.add(
                     i < bounds.size()
                             ? bounds.get(i).with(known.get(i), nowMillis)
-                            : StreamShardLine.first(known.get(i), createdAtMillis));
+                            : StreamShardSequence.first(known.get(i), createdAtMillis));
         }
         return new StreamRecord(
                 settings,
                 createdAtMillis,
                 settings.enabled() ? null : nowMillis,
-                lines,
+                sequences,
                 resource,
                 hasEnds);
     }
@@ -106,18 +106,18 @@ public record StreamRecord(
      *
      * @param table the table of the stream
      */
-    StreamRecord with(Map<GroupId, StreamBounds> told, TableDescriptor table, long nowMillis) {
+    StreamRecord with(Map<GroupId, StreamBounds> reported, TableDescriptor table, long nowMillis) {
         if (endedAtMillis != null) {
             return this;
         }
-        List<StreamShardLine> lines = new ArrayList<>(bounds);
-        for (int i = 0; i < lines.size(); i++) {
-            StreamBounds last = told.get(new GroupId(table.partitions().get(i).groupId()));
+        List<StreamShardSequence> sequences = new ArrayList<>(bounds);
+        for (int i = 0; i < sequences.size(); i++) {
+            StreamBounds last = reported.get(new GroupId(table.partitions().get(i).groupId()));
             if (last != null && last.label().equals(label())) {
-                lines.set(i, lines.get(i).with(last, nowMillis));
+                sequences.set(i, sequences.get(i).with(last, nowMillis));
             }
         }
-        return with(lines);
+        return with(sequences);
     }
 
     /** Returns the open stream shard of the partition at this index, if it has one. */
@@ -139,17 +139,18 @@ public record StreamRecord(
         if (bounds.isEmpty()) {
             return this;
         }
-        List<StreamShardLine> lines = new ArrayList<>(bounds);
-        StreamShardLine child = StreamShardLine.NONE;
-        if (lines.get(partition).isOpen()) {
-            lines.set(
+        List<StreamShardSequence> sequences = new ArrayList<>(bounds);
+        StreamShardSequence child = StreamShardSequence.NONE;
+        if (sequences.get(partition).isOpen()) {
+            sequences.set(
                     partition,
-                    lines.get(partition)
+                    sequences
+                            .get(partition)
                             .with(new StreamBounds(label(), lsn, StreamBounds.OPEN), nowMillis));
-            child = lines.get(partition).branch(parent.value());
+            child = sequences.get(partition).branch(parent.value());
         }
-        lines.add(partition + 1, child);
-        return with(lines);
+        sequences.add(partition + 1, child);
+        return with(sequences);
     }
 
     /**
@@ -162,16 +163,17 @@ public record StreamRecord(
         if (endedAtMillis != null && endedAtMillis <= sinceMillis) {
             return Optional.empty();
         }
-        List<StreamShardLine> lines = new ArrayList<>();
+        List<StreamShardSequence> sequences = new ArrayList<>();
         for (int i = 0; i < bounds.size(); i++) {
             PartitionDescriptor partition = table.partitions().get(i);
-            lines.add(bounds.get(i).withoutEnded(partition.groupId(), sinceMillis));
+            sequences.add(bounds.get(i).withoutEnded(partition.groupId(), sinceMillis));
         }
-        return Optional.of(with(lines));
+        return Optional.of(with(sequences));
     }
 
-    StreamRecord with(List<StreamShardLine> lines) {
-        return new StreamRecord(settings, createdAtMillis, endedAtMillis, lines, resource, hasEnds);
+    StreamRecord with(List<StreamShardSequence> sequences) {
+        return new StreamRecord(
+                settings, createdAtMillis, endedAtMillis, sequences, resource, hasEnds);
     }
 
     public StreamRecord with(StreamResource changed) {
@@ -181,8 +183,8 @@ public record StreamRecord(
     /** Returns the time in the id of the stream's youngest shard. */
     public long lastOpenedAtMillis() {
         return bounds.stream()
-                .flatMap(line -> line.openings().stream())
-                .mapToLong(StreamShardLine.Opening::atMillis)
+                .flatMap(sequence -> sequence.openings().stream())
+                .mapToLong(StreamShardSequence.Opening::atMillis)
                 .reduce(createdAtMillis, Math::max);
     }
 

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * Records of one kind, each in an item of the system group. They are read when they are first
  * needed, and again after a write that was not committed. A subclass adds the rules of its kind.
  *
- * <p>Only the current task of the {@link TaskQueue} reads or writes the items.
+ * <p>Only the current task of the {@link ChangeQueue} reads or writes the items.
  */
 public abstract class SystemCollection<K extends Comparable<K>, V> {
     private static final PartitionRequest.PageBounds PAGE =
             new PartitionRequest.PageBounds(1_000, 1 << 20);
 
-    private record Stored<V>(V value, long version, int sizeBytes) {}
+    private record StoredValue<V>(V value, long version, int sizeBytes) {}
 
     private final CollectionFormat<K, V> format;
     private final SystemPartition partition;
     private final ConditionalWriter writer;
     private final IntSupplier level;
-    private final NavigableMap<K, Stored<V>> stored = new TreeMap<>();
+    private final NavigableMap<K, StoredValue<V>> stored = new TreeMap<>();
     private final NavigableMap<K, V> values = new TreeMap<>();
     private @Nullable List<V> all;
     private @Nullable K removing;
@@ -57,8 +57,8 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
     abstract void checkRemoval(V value);
 
     /** Returns the record version with which a value is written; the present one is 0 for none. */
-    long nextVersion(V value, long present) {
-        return present + 1;
+    long nextVersion(V value, long current) {
+        return current + 1;
     }
 
     public final boolean isLoaded() {
@@ -71,7 +71,7 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
             then.run();
             return;
         }
-        List<Stored<V>> read = new ArrayList<>();
+        List<StoredValue<V>> read = new ArrayList<>();
         partition.scan(
                 format.range(),
                 PAGE,
@@ -120,7 +120,7 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
     public final long sizeBytes(Predicate<V> counts) {
         return stored.values().stream()
                 .filter(each -> counts.test(each.value()))
-                .mapToLong(Stored::sizeBytes)
+                .mapToLong(StoredValue::sizeBytes)
                 .sum();
     }
 
@@ -133,7 +133,7 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
         K key = format.keyOf().apply(value);
         find(key).ifPresent(before -> checkReplacement(before, value));
         long version = versionOf(key);
-        Stored<V> next = storedOf(value, nextVersion(value, version));
+        StoredValue<V> next = storedOf(value, nextVersion(value, version));
         writer.put(
                         format.placementKey(key),
                         writeId -> format.encode(value, next.version(), level.getAsInt(), writeId),
@@ -154,7 +154,7 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
     }
 
     private long versionOf(K key) {
-        Stored<V> known = stored.get(key);
+        StoredValue<V> known = stored.get(key);
         return known == null ? 0 : known.version();
     }
 
@@ -171,11 +171,11 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
         };
     }
 
-    private Stored<V> storedOf(V value, long version) {
-        return new Stored<>(value, version, format.bytes().encode(value).size());
+    private StoredValue<V> storedOf(V value, long version) {
+        return new StoredValue<>(value, version, format.bytes().encode(value).size());
     }
 
-    private void keep(Stored<V> next) {
+    private void keep(StoredValue<V> next) {
         K key = format.keyOf().apply(next.value());
         forget(key);
         stored.put(key, next);
@@ -184,7 +184,7 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
     }
 
     private void forget(K key) {
-        Stored<V> known = stored.remove(key);
+        StoredValue<V> known = stored.remove(key);
         values.remove(key);
         sizeBytes -= known == null ? 0 : known.sizeBytes();
     }

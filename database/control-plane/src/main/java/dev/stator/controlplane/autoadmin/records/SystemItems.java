@@ -142,10 +142,10 @@ public final class SystemItems {
 
     private SystemItems() {}
 
-    static RecordFormat<NodeList> nodesFormat(List<ClusterNode> founders) {
+    static RecordFormat<NodeList> nodesFormat(List<ClusterNode> initialNodes) {
         return new RecordFormat<>(
                 PlacementKey.of(NODE_LIST, CLUSTER),
-                new NodeList(0, founders),
+                new NodeList(0, initialNodes),
                 SystemItems::decodeNodes,
                 SystemItems::encode,
                 nodes -> hasVersion(nodes.version()));
@@ -206,7 +206,7 @@ public final class SystemItems {
         List<StreamRecord> streams =
                 record.streams().stream().map(stream -> stream.with(List.of())).toList();
         AttributesBuilder item = new AttributesBuilder(32);
-        encode(record.withParts(record.table().outline(), streams), writeId)
+        encode(record.withParts(record.table().header(), streams), writeId)
                 .attributes()
                 .forEach(item::put);
         item.put(PartItems.PAGES, PartItems.encode(parts.pages()));

@@ -8,7 +8,7 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message.PartitionCall;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
@@ -33,7 +33,7 @@ public final class SystemPartition {
     private record Call(long deadlineNanos, Consumer<PartitionResponse> then) {}
 
     private final Address self;
-    private final Agenda agenda;
+    private final TaskQueue taskQueue;
     private final LongSupplier callIds;
     private final Consumer<Envelope> send;
 
@@ -43,9 +43,9 @@ public final class SystemPartition {
     private boolean inDoubt;
 
     public SystemPartition(
-            Address self, Agenda agenda, LongSupplier callIds, Consumer<Envelope> send) {
+            Address self, TaskQueue taskQueue, LongSupplier callIds, Consumer<Envelope> send) {
         this.self = self;
-        this.agenda = agenda;
+        this.taskQueue = taskQueue;
         this.callIds = callIds;
         this.send = send;
     }
@@ -58,7 +58,7 @@ public final class SystemPartition {
     /** Sends the call to the given node, for requests that a node answers without a replica. */
     public void call(NodeId node, PartitionRequest<?> request, Consumer<PartitionResponse> then) {
         long callId = callIds.getAsLong();
-        calls.put(callId, new Call(agenda.nowNanos() + TIMEOUT_NANOS, then));
+        calls.put(callId, new Call(taskQueue.nowNanos() + TIMEOUT_NANOS, then));
         send.accept(
                 new Envelope(
                         self,
@@ -120,7 +120,7 @@ public final class SystemPartition {
                     if (response instanceof PartitionResponse.Served served) {
                         then.accept(served);
                     } else {
-                        agenda.after(RETRY_NANOS, () -> read(request, then));
+                        taskQueue.after(RETRY_NANOS, () -> read(request, then));
                     }
                 });
     }
@@ -130,8 +130,8 @@ public final class SystemPartition {
         return inDoubt;
     }
 
-    void doubt(boolean doubts) {
-        inDoubt = doubts;
+    void setInDoubt(boolean isInDoubt) {
+        inDoubt = isInDoubt;
     }
 
     public void answered(long callId, PartitionResponse response) {
@@ -143,11 +143,11 @@ public final class SystemPartition {
 
     public void expire() {
         while (!calls.isEmpty()) {
-            Map.Entry<Long, Call> eldest = calls.entrySet().iterator().next();
-            if (eldest.getValue().deadlineNanos - agenda.nowNanos() > 0) {
+            Map.Entry<Long, Call> oldest = calls.entrySet().iterator().next();
+            if (oldest.getValue().deadlineNanos - taskQueue.nowNanos() > 0) {
                 return;
             }
-            answered(eldest.getKey(), new PartitionResponse.Indeterminate());
+            answered(oldest.getKey(), new PartitionResponse.Indeterminate());
         }
     }
 }

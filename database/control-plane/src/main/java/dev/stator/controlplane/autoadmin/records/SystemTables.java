@@ -35,7 +35,7 @@ public final class SystemTables {
         live.forEach((item, record) ->
                 records.add(
                         stored.joined(record, item)
-                                .map(StoredTables.Stored::record)
+                                .map(StoredTables.StoredTable::record)
                                 .orElse(record)));
         return records;
     }

@@ -25,14 +25,14 @@ import java.util.stream.Stream;
  *
  * @param partitions the partitions, in the order of their groups
  */
-record TableParts(List<PartName> pages, List<Named> partitions) {
+record TableParts(List<PartName> pages, List<NamedPart> partitions) {
     /** The parts of a record whose item holds the partitions itself. */
     static final TableParts NONE = new TableParts(List.of(), List.of());
 
     /** So many names fill a page of 3.5 KB. The table's item grows by 14 bytes with each page. */
     static final int PAGE_PARTITIONS = 256;
 
-    record Named(PartName name, PartitionPart part) {}
+    record NamedPart(PartName name, PartitionPart part) {}
 
     /**
      * The difference to the parts of another version.
@@ -40,33 +40,33 @@ record TableParts(List<PartName> pages, List<Named> partitions) {
      * @param added the items to write before the table's item
      * @param replaced the parts to delete after it
      */
-    record Change(TableParts after, List<Item> added, List<PartName> replaced) {}
+    record PartsChange(TableParts after, List<Item> added, List<PartName> replaced) {}
 
     List<PartName> names() {
-        return Stream.concat(pages.stream(), partitions.stream().map(Named::name)).toList();
+        return Stream.concat(pages.stream(), partitions.stream().map(NamedPart::name)).toList();
     }
 
     /** Returns the change from these parts to those of a later version of the record. */
-    Change changeTo(TableRecord record) {
+    PartsChange changeTo(TableRecord record) {
         List<Item> added = new ArrayList<>();
         List<PartName> replaced = new ArrayList<>();
-        List<Named> present = new ArrayList<>();
+        List<NamedPart> current = new ArrayList<>();
         int next = 0;
         for (PartitionPart part : PartitionPart.allOf(record)) {
-            Named kept = null;
+            NamedPart kept = null;
             while (next < partitions.size()
                     && partitions.get(next).part().group() <= part.group()) {
-                Named known = partitions.get(next++);
+                NamedPart known = partitions.get(next++);
                 if (known.part().equals(part)) {
                     kept = known;
                 } else {
                     replaced.add(known.name());
                 }
             }
-            present.add(
+            current.add(
                     kept != null
                             ? kept
-                            : new Named(
+                            : new NamedPart(
                                     add(
                                             record,
                                             PartName.Kind.PARTITION,
@@ -76,20 +76,20 @@ record TableParts(List<PartName> pages, List<Named> partitions) {
                                     part));
         }
         partitions.subList(next, partitions.size()).forEach(gone -> replaced.add(gone.name()));
-        List<PartName> presentPages = pagesOf(record, present, added);
+        List<PartName> currentPages = pagesOf(record, current, added);
         for (int page = 0; page < pages.size(); page++) {
-            if (page >= presentPages.size() || !pages.get(page).equals(presentPages.get(page))) {
+            if (page >= currentPages.size() || !pages.get(page).equals(currentPages.get(page))) {
                 replaced.add(pages.get(page));
             }
         }
-        return new Change(new TableParts(presentPages, present), added, replaced);
+        return new PartsChange(new TableParts(currentPages, current), added, replaced);
     }
 
-    private List<PartName> pagesOf(TableRecord record, List<Named> present, List<Item> added) {
-        List<PartName> presentPages = new ArrayList<>();
-        for (int page = 0; page * PAGE_PARTITIONS < present.size(); page++) {
-            List<PartName> names = namesOn(page, present);
-            presentPages.add(
+    private List<PartName> pagesOf(TableRecord record, List<NamedPart> current, List<Item> added) {
+        List<PartName> currentPages = new ArrayList<>();
+        for (int page = 0; page * PAGE_PARTITIONS < current.size(); page++) {
+            List<PartName> names = namesOn(page, current);
+            currentPages.add(
                     page < pages.size() && names.equals(namesOn(page, partitions))
                             ? pages.get(page)
                             : add(
@@ -99,12 +99,12 @@ record TableParts(List<PartName> pages, List<Named> partitions) {
                                     PartItems.content(names),
                                     added));
         }
-        return presentPages;
+        return currentPages;
     }
 
-    private static List<PartName> namesOn(int page, List<Named> all) {
+    private static List<PartName> namesOn(int page, List<NamedPart> all) {
         int end = Math.min(all.size(), (page + 1) * PAGE_PARTITIONS);
-        return all.subList(page * PAGE_PARTITIONS, end).stream().map(Named::name).toList();
+        return all.subList(page * PAGE_PARTITIONS, end).stream().map(NamedPart::name).toList();
     }
 
     private static PartName add(

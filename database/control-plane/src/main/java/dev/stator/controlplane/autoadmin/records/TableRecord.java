@@ -227,7 +227,7 @@ public record TableRecord(
     private AdminResponse.Access access(
             SequencedMap<String, String> tags, @Nullable ResourcePolicy ofResource) {
         return new AdminResponse.Access(
-                Optional.of(withPolicyRevisions().outline()),
+                Optional.of(withPolicyRevisions().header()),
                 tags,
                 ResourcePolicy.inEffect(ofResource));
     }
@@ -368,15 +368,15 @@ public record TableRecord(
     public TableRecord defined(List<StreamBounds> bounds, long nowMillis) {
         List<StreamRecord> changed = new ArrayList<>(streams);
         if (!changed.isEmpty()) {
-            changed.set(changed.size() - 1, changed.getLast().settled(bounds, nowMillis));
+            changed.set(changed.size() - 1, changed.getLast().confirmed(bounds, nowMillis));
         }
         return with(version + 1, changed, true);
     }
 
     /** Returns whether all partitions know that the latest stream has begun or ended. */
-    public boolean isStreamSettled() {
+    public boolean isStreamConfirmed() {
         StreamRecord latest = latestStream();
-        return latest == null || latest.isSettled();
+        return latest == null || latest.isConfirmed();
     }
 
     /**
@@ -384,14 +384,14 @@ public record TableRecord(
      *
      * @return empty if the record has these shards already
      */
-    public Optional<TableRecord> withShards(Map<GroupId, StreamBounds> told, long nowMillis) {
+    public Optional<TableRecord> withShards(Map<GroupId, StreamBounds> reported, long nowMillis) {
         StreamRecord latest = latestStream();
         if (latest == null) {
             return Optional.empty();
         }
         // A split's parent is skipped, because a reader that finds one of its child shards must
         // find both.
-        Map<GroupId, StreamBounds> unsplit = new TreeMap<>(told);
+        Map<GroupId, StreamBounds> unsplit = new TreeMap<>(reported);
         splits.forEach(split -> unsplit.remove(split.parent()));
         StreamRecord known = latest.with(unsplit, table, nowMillis);
         List<StreamRecord> changed = new ArrayList<>(streams);
@@ -473,14 +473,14 @@ public record TableRecord(
 
     /** Returns the record after the split was made at this LSN of the parent. */
     public TableRecord split(PlannedSplit split, long lsn, long nowMillis) {
-        int place = split.placeIn(table.partitions());
-        if (place >= 0) {
-            return changed(table.withPartitions(split.madeIn(table.partitions())))
+        int position = split.indexIn(table.partitions());
+        if (position >= 0) {
+            return changed(table.withPartitions(split.applyTo(table.partitions())))
                     .with(
                             version,
                             streams.stream()
                                     .map(stream ->
-                                            stream.split(place, split.parent(), lsn, nowMillis))
+                                            stream.split(position, split.parent(), lsn, nowMillis))
                                     .toList(),
                             isDefined)
                     .without(split);
@@ -491,7 +491,7 @@ public record TableRecord(
                                 index.withPlacement(
                                         new SecondaryIndex.Placement(
                                                 index.placement().id(),
-                                                split.madeIn(index.placement().partitions()))))
+                                                split.applyTo(index.placement().partitions()))))
                         .toList();
         // The table's partitions must learn the index's new partition, to send it changes.
         return changed(table.withSchema(table.schema().withGlobalIndexes(indexes)))
@@ -515,7 +515,7 @@ public record TableRecord(
      * lacks.
      */
     public boolean mayLackPartition() {
-        return splits.stream().anyMatch(split -> split.placeIn(table.partitions()) >= 0);
+        return splits.stream().anyMatch(split -> split.indexIn(table.partitions()) >= 0);
     }
 
     /** Returns every replica that the table has or is planned to have. */

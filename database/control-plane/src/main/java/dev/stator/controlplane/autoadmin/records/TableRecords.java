@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records of all tables, as they were last read from the system group or written to it. Only
- * the current task of the {@link TaskQueue} writes them.
+ * the current task of the {@link ChangeQueue} writes them.
  *
  * <p>From feature level 6 on, a record that has changed is stored as {@linkplain TableParts many
  * items}. One conditional write still commits the change.
@@ -152,7 +152,7 @@ public final class TableRecords {
 
     /** Returns the next slice of the groups that no table has or will have. */
     public GroupRanges nextEnded() {
-        return ended.nextSlice(groups.navigableKeySet());
+        return ended.nextPage(groups.navigableKeySet());
     }
 
     /**
@@ -160,7 +160,7 @@ public final class TableRecords {
      *
      * @return the tables, each of which the caller must {@link #remember}
      */
-    List<TableRecord> become(StoredTables read) {
+    List<TableRecord> replaceAll(StoredTables read) {
         owners = new TreeMap<>();
         tables = new TreeMap<>();
         byId = new TreeMap<>();
@@ -169,15 +169,15 @@ public final class TableRecords {
         parts = new TreeMap<>();
         byTrait.clear();
         partitionCount = 0;
-        for (StoredTables.Stored table : read.live()) {
+        for (StoredTables.StoredTable table : read.live()) {
 
             parts.put(table.record().id(), table.parts());
         }
-        for (StoredTables.Stored table : read.dropped()) {
+        for (StoredTables.StoredTable table : read.dropped()) {
             dropped.put(table.record().id(), table.record());
             parts.put(table.record().id(), table.parts());
         }
-        read.hollow().forEach(record -> forgetDropped(record, () -> {}));
+        read.droppedWithoutParts().forEach(record -> forgetDropped(record, () -> {}));
         List<PartName> unused = read.unused();
         Set<PartName> named = new HashSet<>();
         unused.stream()
@@ -188,7 +188,7 @@ public final class TableRecords {
                 unused.stream().noneMatch(named::contains),
                 "a part is deleted that a record names");
         partWriter.delete(unused);
-        return read.live().stream().map(StoredTables.Stored::record).toList();
+        return read.live().stream().map(StoredTables.StoredTable::record).toList();
     }
 
     private TableParts partsOf(TableRecord record) {
@@ -264,7 +264,7 @@ public final class TableRecords {
                             if (commit == Commit.DONE) {
                                 remember(record);
                             } else if (commit != Commit.REFUSED) {
-                                ended.doubt(record);
+                                ended.addInDoubt(record);
                             }
                             then.accept(commit);
                         })
@@ -278,10 +278,10 @@ public final class TableRecords {
                 "a change keeps the version",
                 before.version(),
                 after.version());
-        TableParts.Change change =
+        TableParts.PartsChange change =
                 level.getAsInt() >= FeatureLevel.PARTITIONS_APART
                         ? partsOf(before).changeTo(after)
-                        : new TableParts.Change(TableParts.NONE, List.of(), List.of());
+                        : new TableParts.PartsChange(TableParts.NONE, List.of(), List.of());
 
         for (PartName part : change.replaced()) {
             Invariants.check(

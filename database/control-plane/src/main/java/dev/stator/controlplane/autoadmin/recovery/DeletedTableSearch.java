@@ -8,7 +8,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.jobs.JobWorker.Found;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.tables.TableContents;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -61,33 +61,33 @@ final class DeletedTableSearch {
                         () -> then.accept(new AdminResponse.Failed(RecoveryErrors.notOpen())));
     }
 
-    private void ask(TableMoment moment) {
+    private void ask(RestorePoint restorePoint) {
         await(
-                moment,
+                restorePoint,
                 context.host()
                         .jobWorker()
                         .find(
-                                moment,
+                                restorePoint,
                                 SystemItems.tableKey(
                                         SystemItems.sortKey(
                                                 request.account(), request.tableName()))));
     }
 
-    private void await(TableMoment moment, Supplier<Optional<Found>> answer) {
+    private void await(RestorePoint restorePoint, Supplier<Optional<Found>> answer) {
         Optional<Found> found = answer.get();
         boolean isLate = context.nowNanos() - beganNanos >= WAIT_NANOS;
         if (found.isPresent()
                 && !found.get().error().isEmpty()
-                && moment.old().isPresent()
+                && restorePoint.old().isPresent()
                 && !isLate) {
             // Reads of an earlier epoch fail until it is open.
-            context.after(POLL_NANOS, () -> ask(moment));
+            context.after(POLL_NANOS, () -> ask(restorePoint));
         } else if (found.isPresent()) {
             found(found.get());
         } else if (isLate) {
             found(new Found(Optional.empty(), "the object store has not answered in time"));
         } else {
-            context.after(POLL_NANOS, () -> await(moment, answer));
+            context.after(POLL_NANOS, () -> await(restorePoint, answer));
         }
     }
 

@@ -93,7 +93,7 @@ public final class RecoveryAdmin {
      */
     private void whenOpen(Supplier<AdminResponse> answer, Consumer<AdminResponse> then) {
         Consumer<AdminResponse> once = context.redirectedAtEnd(then);
-        archive.settleUntil(
+        archive.flushUntil(
                 TableId.NONE,
                 () -> !isOpening() && !archive.isReading(0),
                 OPENING_NANOS,
@@ -123,33 +123,33 @@ public final class RecoveryAdmin {
         return context.tables()
                 .find(accountId, tableName)
                 .<AdminResponse>map(record ->
-                        new AdminResponse.Table(record.table().outline(), TableContents.NONE))
+                        new AdminResponse.Table(record.table().header(), TableContents.NONE))
                 .orElseGet(() -> new AdminResponse.Failed(RecoveryErrors.notFound(tableName)));
     }
 
     // ---- Windows
 
     private Consumer<AdminResponse> withWindow(long deadlineNanos, Consumer<AdminResponse> reply) {
-        return withTable(reply, table -> answerWhenSettled(table, deadlineNanos, reply));
+        return withTable(reply, table -> answerWhenFlushed(table, deadlineNanos, reply));
     }
 
-    private void answerWhenSettled(
+    private void answerWhenFlushed(
             TableDescriptor table, long deadlineNanos, Consumer<AdminResponse> reply) {
-        boolean settles = context.host().settlesAtOnce();
+        boolean canFlush = context.host().canFlushToNow();
         BooleanSupplier isRead =
                 () -> archive.knowsLatest(table.id()) || archive.outage().isPresent();
-        if (table.settings().recovery() == null || (!settles && isRead.getAsBoolean())) {
+        if (table.settings().recovery() == null || (!canFlush && isRead.getAsBoolean())) {
             reply.accept(described(table));
             return;
         }
         long nowMillis = context.wallMillis();
-        BooleanSupplier isSettled =
+        BooleanSupplier isFlushed =
                 () ->
                         RestorableTimes.hasReached(archive.window(table.id()), nowMillis)
                                 && archive.aheadOfClock(table.id()).isEmpty();
-        archive.settleUntil(
+        archive.flushUntil(
                 table.id(),
-                () -> isRead.getAsBoolean() && (!settles || isSettled.getAsBoolean()),
+                () -> isRead.getAsBoolean() && (!canFlush || isFlushed.getAsBoolean()),
                 deadlineNanos - context.nowNanos(),
                 () -> reply.accept(described(table)));
     }
@@ -187,8 +187,8 @@ public final class RecoveryAdmin {
         } else {
             RestorableTimes times = times(source, archive.earliestMillis(recovery));
             long untilMillis =
-                    context.host().settlesAtOnce()
-                            ? times.presentOrLatest(context.wallMillis())
+                    context.host().canFlushToNow()
+                            ? times.nowOrLatest(context.wallMillis())
                             : times.latestMillis();
             long atMillis =
                     PointInTimeRecovery.meantMillis(
@@ -209,11 +209,11 @@ public final class RecoveryAdmin {
      */
     private void restoreAny(
             JobCall.RestoreArchivedTable request,
-            AdminResponse present,
+            AdminResponse current,
             Consumer<AdminResponse> reply) {
         boolean wasAnother =
-                present instanceof AdminResponse.Failed(ApiError.TableNotFound _)
-                        || (present instanceof AdminResponse.Table found
+                current instanceof AdminResponse.Failed(ApiError.TableNotFound _)
+                        || (current instanceof AdminResponse.Table found
                                 && context.pastMillis(found.table().identity().createdAtMillis())
                                         > request.atMillis());
         Consumer<AdminResponse> restore =
@@ -222,7 +222,7 @@ public final class RecoveryAdmin {
             reply.accept(new AdminResponse.Failed(RecoveryErrors.notOpen()));
         } else if (wasAnother) {
             new DeletedTableSearch(context, request, restore).start(archive);
-        } else if (present instanceof AdminResponse.Table now
+        } else if (current instanceof AdminResponse.Table now
                 && mayBeYounger(now.table(), request.atMillis())) {
             new DeletedTableSearch(
                             context,
@@ -242,11 +242,11 @@ public final class RecoveryAdmin {
                                                                             .equals(
                                                                                     now.table()
                                                                                             .id()))
-                                                    ? present
+                                                    ? current
                                                     : past))
                     .start(archive);
         } else {
-            restore.accept(present);
+            restore.accept(current);
         }
     }
 
@@ -280,7 +280,7 @@ public final class RecoveryAdmin {
                             source,
                             times,
                             request.atMillis(),
-                            isArchived ? times.presentOrLatest(nowMillis) : times.latestMillis());
+                            isArchived ? times.nowOrLatest(nowMillis) : times.latestMillis());
         }
         creation(
                         source,
@@ -297,7 +297,7 @@ public final class RecoveryAdmin {
             return Optional.of(RecoveryErrors.notOpen());
         }
         long atMicros = RestorableTimes.microsOf(atMillis);
-        boolean lacksBase =
+        boolean lacksFullCopy =
                 archive.window(source.id()).isEmpty()
                         && times.window().filter(window -> window.contains(atMicros)).isEmpty()
                         && !archive.awaitsWindowFromCreation(source);
@@ -311,8 +311,8 @@ public final class RecoveryAdmin {
                                         new ApiError.InvalidRestoreTime(
                                                 "The table cannot be restored now: " + why)))
                 .or(() ->
-                        lacksBase
-                                ? Optional.of(RecoveryErrors.noBaseYet(source.name()))
+                        lacksFullCopy
+                                ? Optional.of(RecoveryErrors.noFullCopyYet(source.name()))
                                 : Optional.empty());
     }
 

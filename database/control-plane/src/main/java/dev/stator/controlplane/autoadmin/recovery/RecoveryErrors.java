@@ -28,7 +28,7 @@ final class RecoveryErrors {
                         + "': enable its point-in-time recovery, or archive all tables by the setting 'archive'");
     }
 
-    static ApiError noBaseYet(String tableName) {
+    static ApiError noFullCopyYet(String tableName) {
         return new ApiError.PointInTimeRecoveryUnavailable(
                 "The archive has no full copy of table '"
                         + tableName

@@ -63,13 +63,13 @@ final class RecoveryTask extends ClientTask {
         }
     }
 
-    private @Nullable PointInTimeRecovery wanted(@Nullable PointInTimeRecovery present) {
+    private @Nullable PointInTimeRecovery wanted(@Nullable PointInTimeRecovery current) {
         if (request.periodDays() <= 0) {
             return null;
         }
         long nowMillis = context().wallMillis();
-        return present == null
+        return current == null
                 ? new PointInTimeRecovery(request.periodDays(), nowMillis)
-                : present.withPeriod(request.periodDays(), archive.retentionMillis());
+                : current.withPeriod(request.periodDays(), archive.retentionMillis());
     }
 }

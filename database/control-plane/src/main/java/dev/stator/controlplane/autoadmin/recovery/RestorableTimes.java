@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param window empty while the archive has no moment of the table
  */
 record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> window) {
-    private static final long MICROS = 1_000;
+    private static final long MICROS_PER_MILLI = 1_000;
 
     /**
      * @param floorMillis the earliest moment that the table's settings allow
@@ -46,11 +46,11 @@ record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> 
     }
 
     private static long millisOf(long micros) {
-        return Math.floorDiv(micros, MICROS);
+        return Math.floorDiv(micros, MICROS_PER_MILLI);
     }
 
     static long microsOf(long millis) {
-        return millis * MICROS + MICROS - 1;
+        return millis * MICROS_PER_MILLI + MICROS_PER_MILLI - 1;
     }
 
     /** Returns whether the archive has settled this moment. */
@@ -59,7 +59,7 @@ record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> 
     }
 
     /** Returns the present, unless it lies in a gap. A job can wait for the archive to reach it. */
-    long presentOrLatest(long nowMillis) {
+    long nowOrLatest(long nowMillis) {
         return gapAt(nowMillis).isPresent() ? latestMillis : Math.max(latestMillis, nowMillis);
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.controlplane.autoadmin.reports;
 
 import dev.stator.controlplane.memds.MemDs;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.replication.NodeId;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides which nodes are away. The pushes of {@code MemDsFeed} are its heartbeats: every node gets
  * them, also one without MemDS. A node is away if its process is known to have stopped, or if it
- * has not answered for {@link #SILENCE_NANOS}.
+ * has not answered for {@link #DOWN_AFTER_NANOS}.
  */
 public final class FailureDetector {
     /**
@@ -19,38 +19,39 @@ public final class FailureDetector {
      * change has to wait for it. The extra quarter covers the largest clock drift that {@code
      * Timing} allows.
      */
-    private static final long SILENCE_NANOS = MemDs.DENIAL_NANOS * 5 / 4;
+    private static final long DOWN_AFTER_NANOS = MemDs.LEASE_NANOS * 5 / 4;
 
     /** Ticks that lie further apart show that auto-admin itself has been silent. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final class Contact {
-        private long answeredAtNanos;
+        private long lastContactNanos;
         private boolean hasAnswered;
         private boolean stopped;
 
         /** The part of its silence in which it got no heartbeats. */
-        private long excusedNanos;
+        private long pausedNanos;
 
         Contact(long nowNanos) {
             // The node may have answered the previous auto-admin until a moment ago.
-            answeredAtNanos = nowNanos;
+            lastContactNanos = nowNanos;
         }
     }
 
-    private final Agenda agenda;
+    private final TaskQueue taskQueue;
     private final NavigableMap<NodeId, Contact> contacts = new TreeMap<>();
 
     private long tickedAtNanos;
 
-    public FailureDetector(Agenda agenda) {
-        this.tickedAtNanos = agenda.nowNanos();
-        this.agenda = agenda;
+    public FailureDetector(TaskQueue taskQueue) {
+        this.tickedAtNanos = taskQueue.nowNanos();
+        this.taskQueue = taskQueue;
     }
 
     /** Watches exactly these nodes from now on. */
-    public void watch(Set<NodeId> nodes) {
-        nodes.forEach(node -> contacts.computeIfAbsent(node, _ -> new Contact(agenda.nowNanos())));
+    public void monitor(Set<NodeId> nodes) {
+        nodes.forEach(
+                node -> contacts.computeIfAbsent(node, _ -> new Contact(taskQueue.nowNanos())));
         contacts.keySet().retainAll(nodes);
     }
 
@@ -58,16 +59,16 @@ public final class FailureDetector {
      * Called whenever heartbeats may be sent. A takeover or a pause before it makes no node away.
      */
     public void tick() {
-        long now = agenda.nowNanos();
+        long now = taskQueue.nowNanos();
         long pauseNanos = now - tickedAtNanos;
         tickedAtNanos = now;
         if (pauseNanos > PAUSE_NANOS) {
             contacts.values()
                     .forEach(contact ->
-                            contact.excusedNanos +=
+                            contact.pausedNanos +=
                                     Math.min(
                                             pauseNanos - PAUSE_NANOS / 2,
-                                            now - contact.answeredAtNanos));
+                                            now - contact.lastContactNanos));
         }
     }
 
@@ -77,8 +78,8 @@ public final class FailureDetector {
         if (contact != null) {
             contact.stopped = false;
             contact.hasAnswered = true;
-            contact.excusedNanos = 0;
-            contact.answeredAtNanos = agenda.nowNanos();
+            contact.pausedNanos = 0;
+            contact.lastContactNanos = taskQueue.nowNanos();
         }
     }
 
@@ -97,17 +98,17 @@ public final class FailureDetector {
     }
 
     /** Returns whether the node is away; false for a node that is not in the cluster. */
-    public boolean isAway(NodeId node) {
+    public boolean isDown(NodeId node) {
         Contact contact = contacts.get(node);
         return contact != null
                 && (contact.stopped
-                        || agenda.nowNanos() - contact.answeredAtNanos - contact.excusedNanos
-                                >= SILENCE_NANOS);
+                        || taskQueue.nowNanos() - contact.lastContactNanos - contact.pausedNanos
+                                >= DOWN_AFTER_NANOS);
     }
 
     /** Returns whether the node has answered after the given time. */
     public boolean hasAnsweredAfter(NodeId node, long nanos) {
         Contact contact = contacts.get(node);
-        return contact != null && contact.hasAnswered && contact.answeredAtNanos - nanos > 0;
+        return contact != null && contact.hasAnswered && contact.lastContactNanos - nanos > 0;
     }
 }

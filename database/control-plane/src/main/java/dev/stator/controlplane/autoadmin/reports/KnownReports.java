@@ -76,13 +76,14 @@ public final class KnownReports<R> {
         return new KnownReports<>(
                 GroupProgress::group,
                 GroupProgress::ballotRound,
-                told ->
-                        told.missingEntries().values().stream().allMatch(entries -> entries == 0)
+                reported ->
+                        reported.missingEntries().values().stream()
+                                        .allMatch(entries -> entries == 0)
                                 ? new GroupProgress(
-                                        told.group(),
-                                        told.ballotRound(),
+                                        reported.group(),
+                                        reported.ballotRound(),
                                         Collections.emptySortedMap())
-                                : told);
+                                : reported);
     }
 
     /** Takes a report, and returns the one that was known before. */

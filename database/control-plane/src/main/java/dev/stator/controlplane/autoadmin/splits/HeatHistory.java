@@ -47,7 +47,7 @@ final class HeatHistory {
     }
 
     /** Takes a sample if one is due. */
-    void sample(long nowNanos, Findings findings, Predicate<GroupId> exists) {
+    void sample(long nowNanos, SplitFindings findings, Predicate<GroupId> exists) {
         long number = sampleAt(nowNanos);
         if (number <= last) {
             return;
@@ -60,8 +60,8 @@ final class HeatHistory {
         }
         for (GroupId group : findings.groups()) {
             SplitFinding finding = findings.of(group);
-            boolean hasRoom = groups.size() < GROUPS_MAX || groups.containsKey(group);
-            if (finding.load() > 0 && hasRoom && exists.test(group)) {
+            boolean fits = groups.size() < GROUPS_MAX || groups.containsKey(group);
+            if (finding.load() > 0 && fits && exists.test(group)) {
                 Rings rings = groups.computeIfAbsent(group, _ -> new Rings());
                 raise(rings.reads, finding.readsPerSecond());
                 raise(rings.writes, finding.writesPerSecond());
@@ -75,16 +75,16 @@ final class HeatHistory {
             long newest = stepOf(number, resolution);
             long first = Math.max(stepOf(last, resolution), newest - STEPS) + 1;
             for (long step = first; step <= newest; step++) {
-                rings.reads[place(resolution, step)] = 0;
-                rings.writes[place(resolution, step)] = 0;
+                rings.reads[slot(resolution, step)] = 0;
+                rings.writes[slot(resolution, step)] = 0;
             }
         }
     }
 
     private void raise(char[] rates, long rate) {
         for (int resolution = 0; resolution < SAMPLES_PER_STEP.size(); resolution++) {
-            int place = place(resolution, stepOf(last, resolution));
-            rates[place] = (char) Math.clamp(rate, rates[place], RATE_MAX);
+            int slot = slot(resolution, stepOf(last, resolution));
+            rates[slot] = (char) Math.clamp(rate, rates[slot], RATE_MAX);
         }
     }
 
@@ -92,27 +92,27 @@ final class HeatHistory {
         return Math.floorDiv(sample, (int) SAMPLES_PER_STEP.get(resolution));
     }
 
-    private static int place(int resolution, long step) {
+    private static int slot(int resolution, long step) {
         return resolution * STEPS + (int) (step % STEPS);
     }
 
     /** Returns the finest resolution that reaches so far back, or else the coarsest. */
-    Window window(int seconds) {
+    HeatWindow window(int seconds) {
         int resolution = 0;
         while (resolution + 1 < SAMPLES_PER_STEP.size()
                 && SAMPLES_PER_STEP.get(resolution) * SAMPLE_SECONDS * STEPS < seconds) {
             resolution++;
         }
-        return new Window(resolution);
+        return new HeatWindow(resolution);
     }
 
     /** The steps that one resolution holds now. Valid until the next sample. */
-    final class Window {
+    final class HeatWindow {
         private final int resolution;
         private final long first;
         private final long newest;
 
-        private Window(int resolution) {
+        private HeatWindow(int resolution) {
             this.resolution = resolution;
             newest = stepOf(last, resolution);
             first = Math.max(0, newest - STEPS + 1);
@@ -136,9 +136,9 @@ final class HeatHistory {
             Rings rings = groups.get(group);
             long peak = 0;
             for (long step = first; rings != null && step <= newest; step++) {
-                int place = place(resolution, step);
-                long writes = rings.writes[place];
-                peak = Math.max(peak, rings.reads[place] + SplitFinding.WRITE_WEIGHT * writes);
+                int slot = slot(resolution, step);
+                long writes = rings.writes[slot];
+                peak = Math.max(peak, rings.reads[slot] + SplitFinding.WRITE_WEIGHT * writes);
             }
             return peak;
         }
@@ -154,7 +154,7 @@ final class HeatHistory {
         private List<Integer> steps(char[] rates) {
             List<Integer> steps = new ArrayList<>();
             for (long step = first; step <= newest; step++) {
-                steps.add((int) rates[place(resolution, step)]);
+                steps.add((int) rates[slot(resolution, step)]);
             }
             return steps;
         }

@@ -12,7 +12,7 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest.ListPartitionsOf;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.messages.MetadataMessage.TableSlice;
+import dev.stator.protocol.messages.MetadataMessage.TablePage;
 import dev.stator.protocol.partitions.HeatMap;
 import dev.stator.protocol.partitions.PartitionReport;
 import dev.stator.replication.GroupId;
@@ -51,9 +51,9 @@ final class PartitionReader {
                 context.replicas()
                         .find(new GroupId(after))
                         .map(Group::table)
-                        .orElse(TableSlice.START);
+                        .orElse(TablePage.START);
         Iterator<TableRecord> rest =
-                after != 0 && first.equals(TableSlice.START)
+                after != 0 && first.equals(TablePage.START)
                         ? Collections.emptyIterator()
                         : selected(request.accountId(), request.tableName(), first).iterator();
         while (rest.hasNext() && page.size() <= PAGE_PARTITIONS) {
@@ -106,20 +106,20 @@ final class PartitionReader {
     /**
      * A partition that may get a row.
      *
-     * @param place in the order of tables and key ranges
+     * @param position in the order of tables and key ranges
      */
     private record Candidate(
             TableRecord record,
             String index,
             PartitionDescriptor partition,
-            int place,
+            int position,
             long peak) {}
 
     /** Gives rows to the partitions whose peaks are the highest. */
-    AdminResponse heatMap(GroupCall.DescribeHeat request, HeatHistory.Window window) {
+    AdminResponse heatMap(GroupCall.DescribeHeat request, HeatHistory.HeatWindow window) {
         Map<TableId, TableRecord> tables = new TreeMap<>();
         Stream.concat(
-                        selected(request.account(), request.table(), TableSlice.START)
+                        selected(request.account(), request.table(), TablePage.START)
                                 .limit(HEAT_ROWS),
                         hottestTables(request, window))
                 .forEach(record -> tables.put(record.id(), record));
@@ -143,7 +143,7 @@ final class PartitionReader {
                 all.stream()
                         .sorted(Comparator.comparingLong(Candidate::peak).reversed())
                         .limit(HEAT_ROWS)
-                        .sorted(Comparator.comparingInt(Candidate::place))
+                        .sorted(Comparator.comparingInt(Candidate::position))
                         .map(each -> report(each.record, each.index, each.partition))
                         .map(each ->
                                 new HeatMap.Row(
@@ -164,7 +164,7 @@ final class PartitionReader {
         return request.account().isEmpty() && request.table().isEmpty()
                 ? context.tables().partitionCount()
                         - count(context.tables().tablesOf(CanaryAccount.ID).stream())
-                : count(selected(request.account(), request.table(), TableSlice.START));
+                : count(selected(request.account(), request.table(), TablePage.START));
     }
 
     private static int count(Stream<TableRecord> tables) {
@@ -172,7 +172,7 @@ final class PartitionReader {
     }
 
     private Stream<TableRecord> hottestTables(
-            GroupCall.DescribeHeat request, HeatHistory.Window window) {
+            GroupCall.DescribeHeat request, HeatHistory.HeatWindow window) {
         return window.groups().stream()
                 .map(group -> Map.entry(group, window.peak(group)))
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))

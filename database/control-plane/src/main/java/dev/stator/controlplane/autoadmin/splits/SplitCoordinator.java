@@ -1,12 +1,12 @@
 package dev.stator.controlplane.autoadmin.splits;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.ClusterRecords;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.PlannedSplit;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
-import dev.stator.controlplane.autoadmin.splits.SplitSelector.Wish;
+import dev.stator.controlplane.autoadmin.splits.SplitSelector.SplitRequest;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
@@ -49,13 +49,13 @@ public final class SplitCoordinator {
     static final int SPLITS_MAX = 8;
 
     /** How long a partition is not asked again after it has declined a split. */
-    static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3);
+    static final long COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final AdminContext context;
     private final SplitSelector selector;
-    private final Findings findings = new Findings();
+    private final SplitFindings findings = new SplitFindings();
     private final HeatHistory history;
 
     /** The tables that have planned splits, or too few partitions for their throughput. */
@@ -64,10 +64,10 @@ public final class SplitCoordinator {
     private final Map<GroupId, Declined> declined = new TreeMap<>();
 
     /** The children whose splits are decided and are being written to the record. */
-    private final Set<GroupId> noting = new TreeSet<>();
+    private final Set<GroupId> recording = new TreeSet<>();
 
     private int planned;
-    private long lookAtNanos;
+    private long checkAtNanos;
 
     private record Declined(String obstacle, long atNanos) {}
 
@@ -75,10 +75,10 @@ public final class SplitCoordinator {
         this.context = context;
         this.selector = new SplitSelector(context);
         this.history = new HeatHistory(context.nowNanos());
-        this.lookAtNanos = context.nowNanos();
+        this.checkAtNanos = context.nowNanos();
     }
 
-    public Findings findings() {
+    public SplitFindings findings() {
         return findings;
     }
 
@@ -97,7 +97,7 @@ public final class SplitCoordinator {
         return last == null ? "" : last.obstacle();
     }
 
-    public boolean isQuiet() {
+    public boolean isIdle() {
         return planned == 0
                 && tables.stream()
                         .flatMap(table -> context.tables().find(table).stream())
@@ -106,7 +106,7 @@ public final class SplitCoordinator {
 
     /** Called when a table's record was read or written. */
     public void changed(TableRecord record) {
-        if (record.splits().isEmpty() && selector.aheadOfDemand(record).isEmpty()) {
+        if (record.splits().isEmpty() && selector.splitsForThroughput(record).isEmpty()) {
             tables.remove(record.id());
         } else {
             tables.add(record.id());
@@ -116,29 +116,29 @@ public final class SplitCoordinator {
     /** Called with every tick, once the records are loaded. */
     public void advance() {
         long nowNanos = context.nowNanos();
-        if (lookAtNanos - nowNanos > 0 || context.records().level() < FeatureLevel.SPLITS) {
+        if (checkAtNanos - nowNanos > 0 || context.records().level() < FeatureLevel.SPLITS) {
             return;
         }
-        lookAtNanos = nowNanos + LOOK_EVERY_NANOS;
-        declined.values().removeIf(last -> nowNanos - last.atNanos() >= Findings.FRESH_NANOS);
+        checkAtNanos = nowNanos + CHECK_INTERVAL_NANOS;
+        declined.values().removeIf(last -> nowNanos - last.atNanos() >= SplitFindings.FRESH_NANOS);
         tables.removeIf(table -> context.tables().find(table).isEmpty());
-        List<Wish> wishes = new ArrayList<>();
+        List<SplitRequest> requests = new ArrayList<>();
         findings.takeWanted(nowNanos)
-                .forEach(finding -> selector.of(finding).ifPresent(wishes::add));
+                .forEach(finding -> selector.of(finding).ifPresent(requests::add));
         history.sample(nowNanos, findings, group -> context.tables().tableOf(group).isPresent());
-        int underWay = 0;
+        int inFlight = 0;
         for (TableId table : tables) {
             TableRecord record = context.tables().find(table).orElseThrow();
             record.splits().forEach(split -> ask(record, split));
-            underWay += (int) record.splits().stream().filter(this::hasLeader).count();
-            wishes.addAll(selector.aheadOfDemand(record));
+            inFlight += (int) record.splits().stream().filter(this::hasLeader).count();
+            requests.addAll(selector.splitsForThroughput(record));
         }
-        for (Wish wish : wishes) {
-            if (underWay + planned < SPLITS_MAX
-                    && !rests(wish.parent())
-                    && plan(wish).isPresent()) {
+        for (SplitRequest request : requests) {
+            if (inFlight + planned < SPLITS_MAX
+                    && !isInCooldown(request.parent())
+                    && plan(request).isPresent()) {
                 planned++;
-                context.tasks().submit(new PlanTask(wish));
+                context.changeQueue().submit(new PlanTask(request));
             }
         }
     }
@@ -149,26 +149,26 @@ public final class SplitCoordinator {
     private boolean hasLeader(PlannedSplit split) {
         return context.routes()
                 .find(split.parent())
-                .filter(route -> !context.failures().isAway(route.leader()))
+                .filter(route -> !context.failures().isDown(route.leader()))
                 .isPresent();
     }
 
-    private boolean rests(GroupId group) {
+    private boolean isInCooldown(GroupId group) {
         Declined last = declined.get(group);
-        return last != null && context.nowNanos() - last.atNanos() < REST_NANOS;
+        return last != null && context.nowNanos() - last.atNanos() < COOLDOWN_NANOS;
     }
 
-    private Optional<PlannedSplit> plan(Wish wish) {
-        GroupId child = wish.parent().inSameShardFrom(context.records().counters().nextGroup());
+    private Optional<PlannedSplit> plan(SplitRequest request) {
+        GroupId child = request.parent().inSameShardFrom(context.records().counters().nextGroup());
         return context.tables()
-                .find(wish.table())
-                .flatMap(record -> selector.plan(wish, record, child));
+                .find(request.table())
+                .flatMap(record -> selector.plan(request, record, child));
     }
 
     private void ask(TableRecord record, PlannedSplit split) {
-        int place = split.placeIn(record.table().partitions());
-        if (place < 0 && split.placeIn(record.table().allPartitions()) < 0) {
-            note(
+        int index = split.indexIn(record.table().partitions());
+        if (index < 0 && split.indexIn(record.table().allPartitions()) < 0) {
+            recordOutcome(
                     record.id(),
                     new SplitDecided(split.parent(), split.child(), 0, "its index is gone"));
             return;
@@ -177,7 +177,7 @@ public final class SplitCoordinator {
         // carry that version.
         long version = record.status() == TableStatus.DELETING ? 0 : record.version();
         Optional<TableView> view =
-                place < 0
+                index < 0
                         ? Optional.empty()
                         : Optional.of(
                                 new TableView(
@@ -185,7 +185,7 @@ public final class SplitCoordinator {
                                         record.definition(),
                                         record.streams().stream()
                                                 .flatMap(stream ->
-                                                        stream.openStreamShard(place).stream())
+                                                        stream.openStreamShard(index).stream())
                                                 .findAny()));
         context.routes()
                 .find(split.parent())
@@ -196,27 +196,27 @@ public final class SplitCoordinator {
                                         split.parent(),
                                         split.child(),
                                         split.key(),
-                                        split.first(),
+                                        split.preferredLeader(),
                                         view)));
     }
 
-    public void told(NodeId node, SplitMessage message) {
+    public void receive(NodeId node, SplitMessage message) {
         switch (message) {
-            case SplitMessage.FindingsTold(var told) ->
-                    told.forEach(finding -> findings.take(node, finding, context.nowNanos()));
+            case SplitMessage.FindingsReported(var reported) ->
+                    reported.forEach(finding -> findings.add(node, finding, context.nowNanos()));
             case SplitDecided answer ->
                     context.tables()
                             .tableOf(answer.group())
-                            .ifPresent(table -> note(table, answer));
+                            .ifPresent(table -> recordOutcome(table, answer));
             case SplitPartition _, SplitMessage.HostChild _ ->
                     throw new IllegalArgumentException("not for auto-admin: " + message);
         }
     }
 
-    private void note(TableId table, SplitDecided answer) {
+    private void recordOutcome(TableId table, SplitDecided answer) {
         Optional<PlannedSplit> open =
                 context.tables().find(table).flatMap(record -> planOf(answer, record));
-        if (open.isEmpty() || !noting.add(answer.child())) {
+        if (open.isEmpty() || !recording.add(answer.child())) {
             return;
         }
         context.change(
@@ -228,18 +228,18 @@ public final class SplitCoordinator {
                                                 ? record.without(split)
                                                 : record.split(
                                                         split, answer.lsn(), context.wallMillis())),
-                () -> noting.remove(answer.child()));
+                () -> recording.remove(answer.child()));
         if (answer.lsn() != 0) {
             findings.forget(answer.group());
             declined.remove(answer.group());
             context.descriptions().halve(answer.group(), answer.child(), context.nowNanos());
-            context.journal()
-                    .noteGroup(answer.group(), "the partition is split for " + open.get().reason());
+            context.eventLog()
+                    .logGroup(answer.group(), "the partition is split for " + open.get().reason());
             return;
         }
         if (!answer.obstacle().isEmpty() && !answer.obstacle().equals(obstacle(answer.group()))) {
-            context.journal()
-                    .noteGroup(
+            context.eventLog()
+                    .logGroup(
                             answer.group(), "the partition is not split yet: " + answer.obstacle());
         }
         declined.put(answer.group(), new Declined(answer.obstacle(), context.nowNanos()));
@@ -254,17 +254,17 @@ public final class SplitCoordinator {
     /**
      * Allocates the child's identifier and stores the plan. A failed plan is requested again later.
      */
-    private final class PlanTask implements TaskQueue.Task {
-        private final Wish wish;
+    private final class PlanTask implements ChangeQueue.Task {
+        private final SplitRequest request;
 
-        PlanTask(Wish wish) {
-            this.wish = wish;
+        PlanTask(SplitRequest request) {
+            this.request = request;
         }
 
         @Override
         public void start() {
             ClusterRecords records = context.records();
-            Optional<PlannedSplit> split = plan(wish);
+            Optional<PlannedSplit> split = plan(request);
             if (split.isEmpty()) {
                 end();
                 return;
@@ -278,7 +278,7 @@ public final class SplitCoordinator {
         }
 
         private void store(PlannedSplit split) {
-            TableRecord before = context.tables().find(wish.table()).orElseThrow();
+            TableRecord before = context.tables().find(request.table()).orElseThrow();
             TableRecord after =
                     before.withSplits(
                             Stream.concat(before.splits().stream(), Stream.of(split)).toList());
@@ -306,7 +306,7 @@ public final class SplitCoordinator {
 
         private void end() {
             planned--;
-            context.tasks().finished();
+            context.changeQueue().finished();
         }
     }
 }

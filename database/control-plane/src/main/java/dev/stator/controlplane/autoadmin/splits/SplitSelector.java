@@ -28,7 +28,7 @@ import java.util.Optional;
 /** Selects the partitions to split, the keys at which to split them, and the children's leaders. */
 final class SplitSelector {
     /** A wanted split, before its child has an identifier. */
-    record Wish(TableId table, GroupId parent, PlacementKey key, String reason) {}
+    record SplitRequest(TableId table, GroupId parent, PlacementKey key, String reason) {}
 
     /** The most partitions of all indexes of a table. One log entry has to name them all. */
     static final int INDEX_PARTITIONS_MAX = 1_024;
@@ -42,14 +42,15 @@ final class SplitSelector {
         this.context = context;
     }
 
-    Optional<Wish> of(SplitFinding finding) {
+    Optional<SplitRequest> of(SplitFinding finding) {
         boolean isolates = finding.verdict() == SplitVerdict.HOT_KEY;
         String reason = finding.verdict() == SplitVerdict.SPLIT_FOR_SIZE ? "its size" : "its heat";
         return context.tables()
                 .tableOf(finding.group())
                 .filter(table -> !isolates || longBounds(table, finding.group()) < LONG_BOUNDS_MAX)
                 .flatMap(table ->
-                        finding.key().map(key -> new Wish(table, finding.group(), key, reason)));
+                        finding.key()
+                                .map(key -> new SplitRequest(table, finding.group(), key, reason)));
     }
 
     private long longBounds(TableId table, GroupId group) {
@@ -64,11 +65,12 @@ final class SplitSelector {
     /**
      * Returns splits for a table or index with fewer partitions than a new one of its throughput.
      */
-    List<Wish> aheadOfDemand(TableRecord record) {
+    List<SplitRequest> splitsForThroughput(TableRecord record) {
         TableSettings.Billing billing = record.table().settings().billing();
-        List<Wish> wishes = new ArrayList<>(widest(record, record.table().partitions(), billing));
+        List<SplitRequest> requests =
+                new ArrayList<>(widest(record, record.table().partitions(), billing));
         for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
-            wishes.addAll(
+            requests.addAll(
                     widest(
                             record,
                             index.placement().partitions(),
@@ -77,16 +79,16 @@ final class SplitSelector {
                                     index.throughput(),
                                     billing.onDemandSinceMillis())));
         }
-        return wishes;
+        return requests;
     }
 
-    private static List<Wish> widest(
+    private static List<SplitRequest> widest(
             TableRecord record,
             List<PartitionDescriptor> partitions,
             TableSettings.Billing billing) {
         int lacking = InitialPartitions.count(billing) - partitions.size();
         if (lacking <= 0
-                || record.splits().stream().anyMatch(split -> split.placeIn(partitions) >= 0)) {
+                || record.splits().stream().anyMatch(split -> split.indexIn(partitions) >= 0)) {
             return List.of();
         }
         long widest = partitions.stream().mapToLong(SplitSelector::halfWidth).max().orElse(0);
@@ -94,7 +96,7 @@ final class SplitSelector {
                 .filter(partition -> halfWidth(partition) > widest / 4 * 3)
                 .limit(lacking)
                 .map(partition ->
-                        new Wish(
+                        new SplitRequest(
                                 record.id(),
                                 new GroupId(partition.groupId()),
                                 PlacementKey.atHash(
@@ -110,49 +112,49 @@ final class SplitSelector {
     }
 
     /** Returns the plan for a wish; empty if the state of the table or group forbids a split. */
-    Optional<PlannedSplit> plan(Wish wish, TableRecord record, GroupId child) {
+    Optional<PlannedSplit> plan(SplitRequest request, TableRecord record, GroupId child) {
         List<PartitionDescriptor> partitions = record.table().allPartitions();
-        boolean isSettled =
+        boolean isStable =
                 record.status() == TableStatus.ACTIVE
                         && record.isDefined()
                         && record.changingIndex().isEmpty()
                         && !record.isIn(Restore.Phase.INDEXING)
                         && record.splits().stream()
-                                .noneMatch(split -> split.parent().equals(wish.parent()))
+                                .noneMatch(split -> split.parent().equals(request.parent()))
                         && partitions.size() + record.splits().size()
                                 < context.host().partitionsMax();
         List<PartitionDescriptor> own = record.table().partitions();
-        boolean hasRoom =
+        boolean isWithinLimit =
                 partitions.size() - own.size() + record.splits().size() < INDEX_PARTITIONS_MAX
                         || own.stream()
-                                .anyMatch(
-                                        partition -> partition.groupId() == wish.parent().value());
+                                .anyMatch(partition ->
+                                        partition.groupId() == request.parent().value());
         boolean divides =
                 partitions.stream()
                         .anyMatch(partition ->
-                                partition.groupId() == wish.parent().value()
-                                        && partition.range().contains(wish.key())
-                                        && !partition.range().from().equals(wish.key()));
+                                partition.groupId() == request.parent().value()
+                                        && partition.range().contains(request.key())
+                                        && !partition.range().from().equals(request.key()));
         return context.routes()
-                .find(wish.parent())
+                .find(request.parent())
                 .filter(route ->
-                        isSettled
-                                && hasRoom
+                        isStable
+                                && isWithinLimit
                                 && divides
                                 && route.members().stream()
-                                        .allMatch(member -> isThere(member, route, record)))
+                                        .allMatch(member -> isAvailable(member, route, record)))
                 .map(route ->
                         new PlannedSplit(
-                                wish.parent(),
+                                request.parent(),
                                 child,
-                                wish.key(),
+                                request.key(),
                                 leastLeading(route, record),
-                                wish.reason()));
+                                request.reason()));
     }
 
-    private boolean isThere(Member member, GroupRoute route, TableRecord record) {
+    private boolean isAvailable(Member member, GroupRoute route, TableRecord record) {
         return member.role() == Member.Role.STORAGE
-                && !context.failures().isAway(member.node())
+                && !context.failures().isDown(member.node())
                 && !record.unhosted().contains(new GroupReplica(route.group(), member.node()));
     }
 
@@ -167,7 +169,7 @@ final class SplitSelector {
                     .find(new GroupId(partition.groupId()))
                     .ifPresent(route -> leads.merge(route.leader(), 1, Integer::sum));
         }
-        record.splits().forEach(split -> leads.merge(split.first(), 1, Integer::sum));
+        record.splits().forEach(split -> leads.merge(split.preferredLeader(), 1, Integer::sum));
         return parent.members().stream()
                 .map(Member::node)
                 .min(

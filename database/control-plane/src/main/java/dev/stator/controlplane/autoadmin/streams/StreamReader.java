@@ -43,7 +43,7 @@ final class StreamReader {
     }
 
     /** The readable part of a stream, and the record of its table, which may be a dropped table. */
-    record Found(TableRecord table, StreamRecord stream) {
+    record FoundStream(TableRecord table, StreamRecord stream) {
         StreamDescriptor described() {
             return stream.describe(table.table());
         }
@@ -68,7 +68,7 @@ final class StreamReader {
         ask(
                 reply,
                 () -> {
-                    Found found = find(request.accountId(), request.stream());
+                    FoundStream found = find(request.accountId(), request.stream());
                     StreamDescriptor stream = found.described().narrowedTo(request.choice());
                     described.accept(stream);
                     OptionalLong since = context.records().clusterLevel().namedSinceMillis();
@@ -86,7 +86,7 @@ final class StreamReader {
         ask(
                 reply,
                 () -> {
-                    Found found =
+                    FoundStream found =
                             streams(request.accountId(), Optional.of(name.tableName())).get(name);
                     return found == null
                             ? AdminResponse.Access.MISSING
@@ -99,8 +99,8 @@ final class StreamReader {
      *
      * @throws ApiException if no stream has that name
      */
-    Found find(String accountId, StreamName name) {
-        Found found = streams(accountId, Optional.of(name.tableName())).get(name);
+    FoundStream find(String accountId, StreamName name) {
+        FoundStream found = streams(accountId, Optional.of(name.tableName())).get(name);
         if (found == null) {
             throw new ApiException(AdminErrors.noStream(name));
         }
@@ -111,7 +111,7 @@ final class StreamReader {
         ask(
                 reply,
                 () -> {
-                    NavigableMap<StreamName, Found> all =
+                    NavigableMap<StreamName, FoundStream> all =
                             streams(request.accountId(), request.tableName());
                     Optional<StreamName> after = request.startAfter();
                     List<StreamName> names =
@@ -131,8 +131,9 @@ final class StreamReader {
                 : NEWEST_FIRST;
     }
 
-    private NavigableMap<StreamName, Found> streams(String accountId, Optional<String> tableName) {
-        NavigableMap<StreamName, Found> streams = new TreeMap<>(order());
+    private NavigableMap<StreamName, FoundStream> streams(
+            String accountId, Optional<String> tableName) {
+        NavigableMap<StreamName, FoundStream> streams = new TreeMap<>(order());
         for (TableRecord dropped : context.tables().dropped()) {
             collect(dropped, accountId, tableName, streams);
         }
@@ -146,14 +147,14 @@ final class StreamReader {
             TableRecord record,
             String accountId,
             Optional<String> tableName,
-            NavigableMap<StreamName, Found> streams) {
+            NavigableMap<StreamName, FoundStream> streams) {
         TableDescriptor table = record.table();
         if (!table.accountId().equals(accountId)
                 || !tableName.orElse(table.name()).equals(table.name())) {
             return;
         }
         for (StreamRecord stream : retention.kept(record)) {
-            streams.put(stream.name(table), new Found(record, stream));
+            streams.put(stream.name(table), new FoundStream(record, stream));
         }
     }
 

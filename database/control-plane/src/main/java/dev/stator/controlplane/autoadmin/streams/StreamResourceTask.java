@@ -53,35 +53,36 @@ final class StreamResourceTask extends ClientTask {
         }
     }
 
-    private void decide(StreamReader.Found found) {
-        StreamResource present = found.stream().resource();
+    private void decide(StreamReader.FoundStream found) {
+        StreamResource current = found.stream().resource();
         switch (request) {
-            case ListStreamTags _ -> endUnchanged(new AdminResponse.Tags(present.tags()));
-            case DescribeStreamPolicy _ -> endUnchanged(ResourcePolicy.described(present.policy()));
+            case ListStreamTags _ -> endUnchanged(new AdminResponse.Tags(current.tags()));
+            case DescribeStreamPolicy _ -> endUnchanged(ResourcePolicy.described(current.policy()));
             case ChangeStreamTags asked -> {
                 SequencedMap<String, String> tags =
-                        TableChanges.retagged(present.tags(), asked.change());
+                        TableChanges.retagged(current.tags(), asked.change());
                 write(
                         found,
-                        new StreamResource(tags, present.policy()),
+                        new StreamResource(tags, current.policy()),
                         new AdminResponse.Tags(tags));
             }
             case ChangeStreamPolicy asked -> {
                 PolicyChange change = new PolicyChange(asked.policy(), asked.expectedRevisionId());
-                change.check(present.policy(), "stream " + request.stream().label());
+                change.check(current.policy(), "stream " + request.stream().label());
                 Optional<ResourcePolicy> changed =
                         change.appliedTo(
-                                present.policy(), context().wallMillis(), records().level());
+                                current.policy(), context().wallMillis(), records().level());
                 write(
                         found,
-                        changed.map(policy -> new StreamResource(present.tags(), policy))
-                                .orElse(present),
-                        change.answer(present.policy(), changed));
+                        changed.map(policy -> new StreamResource(current.tags(), policy))
+                                .orElse(current),
+                        change.answer(current.policy(), changed));
             }
         }
     }
 
-    private void write(StreamReader.Found found, StreamResource wanted, AdminResponse answer) {
+    private void write(
+            StreamReader.FoundStream found, StreamResource wanted, AdminResponse answer) {
         TableRecord before =
                 tables().find(found.table().id())
                         .orElseThrow(() -> new ApiException(AdminErrors.STREAM_OF_DELETED_TABLE));

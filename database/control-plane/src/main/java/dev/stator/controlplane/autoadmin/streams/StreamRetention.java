@@ -1,9 +1,9 @@
 package dev.stator.controlplane.autoadmin.streams;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.StreamRecord;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,17 +21,17 @@ final class StreamRetention {
     /** How many changes are queued in a row before clients' requests get their turn. */
     static final int CHANGES_MAX = 10;
 
-    private static final long LOOK_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final AdminContext context;
-    private final TableSweep sweep;
-    private int underWay;
-    private long lookAtNanos;
+    private final PeriodicTableScan scan;
+    private int inFlight;
+    private long checkAtNanos;
 
     StreamRetention(AdminContext context) {
         this.context = context;
-        this.sweep = new TableSweep(context, LOOK_EVERY_NANOS);
-        this.lookAtNanos = context.nowNanos();
+        this.scan = new PeriodicTableScan(context, CHECK_INTERVAL_NANOS);
+        this.checkAtNanos = context.nowNanos();
     }
 
     /** Returns the parts of a table's streams that are still readable. */
@@ -44,32 +44,32 @@ final class StreamRetention {
 
     /** Called with every tick, once the records are loaded. */
     void enforce() {
-        boolean isIdle = underWay == 0 && context.tasks().queued() == 0;
+        boolean isIdle = inFlight == 0 && context.changeQueue().queued() == 0;
         if (isIdle) {
-            sweep.advance(this::forgetExpired);
+            scan.advance(this::forgetExpired);
         }
-        if (!isIdle || lookAtNanos - context.nowNanos() > 0) {
+        if (!isIdle || checkAtNanos - context.nowNanos() > 0) {
             return;
         }
         for (TableRecord record : outdated()) {
-            if (underWay < CHANGES_MAX) {
-                underWay++;
-                context.tasks().submit(new ForgetTask(record));
+            if (inFlight < CHANGES_MAX) {
+                inFlight++;
+                context.changeQueue().submit(new ForgetTask(record));
             }
         }
-        if (underWay < CHANGES_MAX) { // At the bound, more may be due at once.
-            lookAtNanos = context.nowNanos() + LOOK_EVERY_NANOS;
+        if (inFlight < CHANGES_MAX) { // At the bound, more may be due at once.
+            checkAtNanos = context.nowNanos() + CHECK_INTERVAL_NANOS;
         }
     }
 
     /** Returns false if the table has to wait, because enough changes are queued. */
     private boolean forgetExpired(TableRecord record) {
-        if (underWay == CHANGES_MAX) {
+        if (inFlight == CHANGES_MAX) {
             return false;
         }
         if (withoutForgotten(record).isPresent()) {
-            underWay++;
-            context.change(record.id(), this::withoutForgotten, () -> underWay--);
+            inFlight++;
+            context.change(record.id(), this::withoutForgotten, () -> inFlight--);
         }
         return true;
     }
@@ -106,7 +106,7 @@ final class StreamRetention {
                 : Optional.of(record.withStreams(kept));
     }
 
-    private final class ForgetTask implements TaskQueue.Task {
+    private final class ForgetTask implements ChangeQueue.Task {
         private final TableRecord record;
 
         ForgetTask(TableRecord record) {
@@ -119,8 +119,8 @@ final class StreamRetention {
                     .forgetDropped(
                             record,
                             () -> {
-                                underWay--;
-                                context.tasks().finished();
+                                inFlight--;
+                                context.changeQueue().finished();
                             });
         }
     }

@@ -11,7 +11,7 @@ import dev.stator.protocol.messages.IndexMessage.EndStreamShard;
 import dev.stator.protocol.messages.IndexMessage.TableDefined;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.protocol.streams.StreamDescriptor;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import dev.stator.replication.GroupId;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 final class StreamShardRollover {
-    private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** No stream has it, so the partition ends nothing, and only reports its last shard. */
     private static final String NO_LABEL = "";
@@ -51,30 +51,30 @@ final class StreamShardRollover {
     /** A partition with so many shards of one stream closes none until its first is forgotten. */
     static final int SHARDS_MAX = 100;
 
-    private static final long LOOK_EVERY_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
+    private static final long CHECK_INTERVAL_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
 
     /**
      * Shards are examined so often per lifetime, so a short lifetime is exceeded by a tenth at
      * most.
      */
-    private static final int LOOKS_PER_SHARD = 10;
+    private static final int CHECKS_PER_SHARD = 10;
 
     private final AdminContext context;
     private final long shardMillis;
-    private final long lookEveryNanos;
-    private final TableSweep sweep;
-    private final NavigableMap<GroupId, Ending> endings = new TreeMap<>();
+    private final long checkIntervalNanos;
+    private final PeriodicTableScan scan;
+    private final NavigableMap<GroupId, EndingShard> endings = new TreeMap<>();
 
     /** The partitions that were asked for their last shard, without being asked to end it. */
-    private final Map<GroupId, Ending> queries = new TreeMap<>();
+    private final Map<GroupId, EndingShard> queries = new TreeMap<>();
 
     /** Whether a record is being changed. */
-    private boolean noting;
+    private boolean isWriting;
 
     private long askAtNanos;
 
     /** A shard that is to end. */
-    private static final class Ending {
+    private static final class EndingShard {
         private final TableId table;
         private final StreamBounds shard;
         private final long askedNanos;
@@ -82,7 +82,7 @@ final class StreamShardRollover {
         /** The shard that succeeds it; null until the partition has reported it. */
         private @Nullable StreamBounds next;
 
-        Ending(TableId table, StreamBounds shard, long askedNanos) {
+        EndingShard(TableId table, StreamBounds shard, long askedNanos) {
             this.askedNanos = askedNanos;
             this.table = table;
             this.shard = shard;
@@ -92,10 +92,10 @@ final class StreamShardRollover {
     StreamShardRollover(AdminContext context) {
         this.context = context;
         this.shardMillis = context.periods().streams().shardMillis();
-        this.lookEveryNanos =
+        this.checkIntervalNanos =
                 TimeUnit.MILLISECONDS.toNanos(
-                        Math.min(LOOK_EVERY_MILLIS_MAX, shardMillis / LOOKS_PER_SHARD));
-        this.sweep = new TableSweep(context, lookEveryNanos);
+                        Math.min(CHECK_INTERVAL_MILLIS_MAX, shardMillis / CHECKS_PER_SHARD));
+        this.scan = new PeriodicTableScan(context, checkIntervalNanos);
         this.askAtNanos = context.nowNanos();
     }
 
@@ -105,12 +105,12 @@ final class StreamShardRollover {
         if (context.records().level() >= FeatureLevel.NODES_JOIN) {
             endings.values()
                     .removeIf(ending ->
-                            ending.next == null && now - ending.askedNanos >= lookEveryNanos);
-            queries.values().removeIf(query -> now - query.askedNanos >= ASK_AGAIN_NANOS);
-            sweep.advance(this::findOld);
+                            ending.next == null && now - ending.askedNanos >= checkIntervalNanos);
+            queries.values().removeIf(query -> now - query.askedNanos >= RETRY_NANOS);
+            scan.advance(this::findOld);
         }
         if (askAtNanos - now <= 0 && !endings.isEmpty()) {
-            askAtNanos = now + ASK_AGAIN_NANOS;
+            askAtNanos = now + RETRY_NANOS;
             endings.forEach(this::ask);
         }
     }
@@ -124,19 +124,20 @@ final class StreamShardRollover {
             return true;
         }
         for (int i = 0; i < stream.bounds().size() && endings.size() < ASKED_MAX; i++) {
-            StreamShardLine line = stream.bounds().get(i);
-            boolean isOld = context.wallMillis() - line.last().atMillis() >= shardMillis;
-            if (isOld && line.openings().size() < SHARDS_MAX) {
+            StreamShardSequence sequence = stream.bounds().get(i);
+            boolean isOld = context.wallMillis() - sequence.last().atMillis() >= shardMillis;
+            if (isOld && sequence.openings().size() < SHARDS_MAX) {
                 GroupId group = new GroupId(record.table().partitions().get(i).groupId());
                 StreamBounds shard =
-                        new StreamBounds(stream.label(), line.last().sinceLsn(), StreamBounds.OPEN);
-                endings.putIfAbsent(group, new Ending(record.id(), shard, context.nowNanos()));
+                        new StreamBounds(
+                                stream.label(), sequence.last().sinceLsn(), StreamBounds.OPEN);
+                endings.putIfAbsent(group, new EndingShard(record.id(), shard, context.nowNanos()));
             }
         }
         return endings.size() < ASKED_MAX;
     }
 
-    private void ask(GroupId group, Ending ending) {
+    private void ask(GroupId group, EndingShard ending) {
         if (ending.next == null) {
             send(group, ending.shard.label(), ending.shard.sinceLsn());
         }
@@ -158,7 +159,8 @@ final class StreamShardRollover {
                                     stream.stream().label(),
                                     part.shards().last().sinceLsn(),
                                     StreamBounds.OPEN);
-                    queries.put(group, new Ending(stream.table().id(), shard, context.nowNanos()));
+                    queries.put(
+                            group, new EndingShard(stream.table().id(), shard, context.nowNanos()));
                     send(group, NO_LABEL, 0);
                 });
     }
@@ -174,7 +176,7 @@ final class StreamShardRollover {
 
     /** Takes a partition's report of its last stream shard. */
     void defined(TableDefined answer) {
-        Ending ending = endings.getOrDefault(answer.group(), queries.get(answer.group()));
+        EndingShard ending = endings.getOrDefault(answer.group(), queries.get(answer.group()));
         if (ending == null) {
             return;
         }
@@ -185,44 +187,45 @@ final class StreamShardRollover {
                     ending.next = last;
                     endings.put(answer.group(), ending);
                     queries.remove(answer.group());
-                    note();
+                    recordShards();
                 });
     }
 
     /** Writes the reported shards to the records of their tables, one table after the other. */
-    private void note() {
+    private void recordShards() {
         Optional<TableId> next =
                 endings.values().stream()
                         .filter(ending -> ending.next != null)
                         .map(ending -> ending.table)
                         .findFirst();
-        if (noting || next.isEmpty()) {
+        if (isWriting || next.isEmpty()) {
             return;
         }
-        noting = true;
-        NavigableMap<GroupId, StreamBounds> noted = toldOf(next.get());
+        isWriting = true;
+        NavigableMap<GroupId, StreamBounds> recorded = reportedShards(next.get());
         context.change(
                 next.get(),
                 record -> {
-                    noted.putAll(
-                            toldOf(record.id())); // More may have arrived while the task waited.
-                    return record.withShards(noted, context.wallMillis());
+                    recorded.putAll(
+                            reportedShards(
+                                    record.id())); // More may have arrived while the task waited.
+                    return record.withShards(recorded, context.wallMillis());
                 },
                 () -> {
-                    noting = false;
-                    noted.keySet().forEach(endings::remove);
-                    note();
+                    isWriting = false;
+                    recorded.keySet().forEach(endings::remove);
+                    recordShards();
                 });
     }
 
-    private NavigableMap<GroupId, StreamBounds> toldOf(TableId table) {
-        NavigableMap<GroupId, StreamBounds> told = new TreeMap<>();
+    private NavigableMap<GroupId, StreamBounds> reportedShards(TableId table) {
+        NavigableMap<GroupId, StreamBounds> reported = new TreeMap<>();
         endings.forEach((group, ending) -> {
             StreamBounds next = ending.next;
             if (next != null && ending.table.equals(table)) {
-                told.put(group, next);
+                reported.put(group, next);
             }
         });
-        return told;
+        return reported;
     }
 }

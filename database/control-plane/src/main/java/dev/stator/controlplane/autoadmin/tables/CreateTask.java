@@ -38,11 +38,11 @@ final class CreateTask extends TableTask {
 
     CreateTask(
             AdminContext context,
-            TableWorks works,
+            TableWorkflows workflows,
             CreateTable request,
             Origin origin,
             Consumer<AdminResponse> reply) {
-        super(context, works, reply);
+        super(context, workflows, reply);
         this.wanted = request.table();
         this.recordOf =
                 placed ->
@@ -56,10 +56,10 @@ final class CreateTask extends TableTask {
      */
     CreateTask(
             AdminContext context,
-            TableWorks works,
+            TableWorkflows workflows,
             TableRecord restored,
             Consumer<AdminResponse> reply) {
-        super(context, works, reply);
+        super(context, workflows, reply);
         this.wanted = restored.table();
         this.recordOf =
                 placed ->
@@ -80,9 +80,9 @@ final class CreateTask extends TableTask {
             fail(refusal.get());
             return;
         }
-        TableLayout places = new TableLayout(context());
-        TableDescriptor placed = placed(places);
-        records().allocate(places.left(), commit -> counted(commit, placed));
+        TableLayout layout = new TableLayout(context());
+        TableDescriptor placed = placed(layout);
+        records().allocate(layout.countersAfter(), commit -> allocated(commit, placed));
     }
 
     /** An import's job begins only after this answer, so it must not wait for the items. */
@@ -146,7 +146,7 @@ final class CreateTask extends TableTask {
                 records().level());
     }
 
-    private void counted(Commit commit, TableDescriptor placed) {
+    private void allocated(Commit commit, TableDescriptor placed) {
         if (commit != Commit.DONE) {
             notCommitted(commit);
             return;
@@ -158,17 +158,17 @@ final class CreateTask extends TableTask {
         tables().create(record, created -> committed(created, record));
     }
 
-    private TableDescriptor placed(TableLayout places) {
+    private TableDescriptor placed(TableLayout layout) {
         TableIdentity identity =
                 new TableIdentity(
                         wanted.accountId(),
                         wanted.name(),
-                        places.newTableId(),
+                        layout.newTableId(),
                         context().wallMillis());
         TableDescriptor table =
                 wanted.withIdentity(identity)
                         .withStatus(TableStatus.CREATING)
-                        .withPartitions(places.partitions(wanted.settings().billing()));
-        return places.withIndexes(table);
+                        .withPartitions(layout.partitions(wanted.settings().billing()));
+        return layout.withIndexes(table);
     }
 }

@@ -17,10 +17,10 @@ final class DeleteTask extends TableTask {
 
     DeleteTask(
             AdminContext context,
-            TableWorks works,
+            TableWorkflows workflows,
             DeleteTable request,
             Consumer<AdminResponse> reply) {
-        super(context, works, reply);
+        super(context, workflows, reply);
         this.request = request;
     }
 
@@ -38,7 +38,7 @@ final class DeleteTask extends TableTask {
             return;
         }
         if (before.table().settings().global() != null) {
-            endUnchanged(new AdminResponse.IsGlobal(before.table().outline()));
+            endUnchanged(new AdminResponse.IsGlobal(before.table().header()));
             return;
         }
         if (!mayChangeOneMore()) {
@@ -55,7 +55,7 @@ final class DeleteTask extends TableTask {
 
     /** Returns why the table cannot be deleted as it is. */
     static Optional<ApiError> refusal(TableRecord record) {
-        if (record.table().shownStatus() == TableStatus.DELETING) {
+        if (record.table().effectiveStatus() == TableStatus.DELETING) {
             return Optional.of(AdminErrors.beingDeleted(record.table().name()));
         }
         if (record.table().settings().deletionProtection()) {

@@ -20,15 +20,15 @@ final class PolicyTask extends TableTask {
 
     PolicyTask(
             AdminContext context,
-            TableWorks works,
+            TableWorkflows workflows,
             ChangePolicy request,
             Consumer<AdminResponse> reply) {
-        super(context, works, reply);
+        super(context, workflows, reply);
         this.request = request;
     }
 
     @Override
-    boolean needsAnnouncement() {
+    boolean needsRouterWait() {
         return true;
     }
 

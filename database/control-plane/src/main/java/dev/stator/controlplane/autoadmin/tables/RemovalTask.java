@@ -1,9 +1,9 @@
 package dev.stator.controlplane.autoadmin.tables;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.records.TaskQueue;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.Invariants;
@@ -12,7 +12,7 @@ import dev.stator.replication.Invariants;
  * Removes the record of a deleted table. A table with streams is first copied to the dropped
  * tables, so that its streams stay readable.
  */
-final class RemovalTask implements TaskQueue.Task {
+final class RemovalTask implements ChangeQueue.Task {
     private final AdminContext context;
     private final TableId table;
 
@@ -23,7 +23,7 @@ final class RemovalTask implements TaskQueue.Task {
 
     @Override
     public void start() {
-        context.tables().find(table).ifPresentOrElse(this::remove, context.tasks()::finished);
+        context.tables().find(table).ifPresentOrElse(this::remove, context.changeQueue()::finished);
     }
 
     private void remove(TableRecord record) {
@@ -51,7 +51,7 @@ final class RemovalTask implements TaskQueue.Task {
     private void removed(Commit commit) {
         if (commit == Commit.DONE) {
             context.removed(table);
-            context.tasks().finished();
+            context.changeQueue().finished();
         } else {
             context.reload(commit, this::start);
         }

@@ -28,14 +28,15 @@ public final class TableAdmin {
     private static final int IGNORED_POLICIES_NAMED_MAX = 20;
 
     private final AdminContext context;
-    private final TableWorks works;
-    private final NamedKeys namedKeys;
+    private final TableWorkflows workflows;
+    private final EncryptionKeyWarnings keyWarnings;
     private final TableReader reader;
 
-    public TableAdmin(AdminContext context, HeldAnswers answers, NamedKeys namedKeys) {
+    public TableAdmin(
+            AdminContext context, HeldAnswers answers, EncryptionKeyWarnings keyWarnings) {
         this.context = context;
-        this.works = new TableWorks(context, answers);
-        this.namedKeys = namedKeys;
+        this.workflows = new TableWorkflows(context, answers);
+        this.keyWarnings = keyWarnings;
         this.reader =
                 new TableReader(context.partition(), context.records(), context.descriptions());
     }
@@ -94,7 +95,7 @@ public final class TableAdmin {
                         .filter(record -> record.status() != TableStatus.CREATING)
                         .limit(GLOBAL_TABLES_PER_PAGE)
                         .map(record ->
-                                new GlobalTableState(record.table().outline(), record.isDefined()))
+                                new GlobalTableState(record.table().header(), record.isDefined()))
                         .toList();
         return new AdminResponse.GlobalTables(found, found.size() == GLOBAL_TABLES_PER_PAGE);
     }
@@ -123,30 +124,32 @@ public final class TableAdmin {
 
     public void create(AdminRequest.CreateTable request, Consumer<AdminResponse> reply) {
         context.submit(
-                new CreateTask(context, works, request, CreateTask.Origin.CLIENT, reply), reply);
+                new CreateTask(context, workflows, request, CreateTask.Origin.CLIENT, reply),
+                reply);
     }
 
     /** Creates the target of a restore that its account's quota of jobs does not bound. */
     public void createForOperator(AdminRequest.CreateTable request, Consumer<AdminResponse> reply) {
         context.submit(
-                new CreateTask(context, works, request, CreateTask.Origin.OPERATOR, reply), reply);
+                new CreateTask(context, workflows, request, CreateTask.Origin.OPERATOR, reply),
+                reply);
     }
 
     /** The same for a table of an old cluster, with the policies that the record has. */
-    public void createAgain(TableRecord restored, Consumer<AdminResponse> reply) {
-        context.submit(new CreateTask(context, works, restored, reply), reply);
+    public void createFromOldCluster(TableRecord restored, Consumer<AdminResponse> reply) {
+        context.submit(new CreateTask(context, workflows, restored, reply), reply);
     }
 
     public void update(AdminRequest.UpdateTable request, Consumer<AdminResponse> reply) {
-        context.submit(new UpdateTask(context, works, request, null, reply), reply);
+        context.submit(new UpdateTask(context, workflows, request, null, reply), reply);
     }
 
     public void delete(AdminRequest.DeleteTable request, Consumer<AdminResponse> reply) {
-        context.submit(new DeleteTask(context, works, request, reply), reply);
+        context.submit(new DeleteTask(context, workflows, request, reply), reply);
     }
 
     public void change(AdminRequest.ChangePolicy request, Consumer<AdminResponse> reply) {
-        context.submit(new PolicyTask(context, works, request, reply), reply);
+        context.submit(new PolicyTask(context, workflows, request, reply), reply);
     }
 
     public void change(AdminRequest.ChangeReplicas request, Consumer<AdminResponse> reply) {
@@ -164,50 +167,50 @@ public final class TableAdmin {
         if (setting != null) {
             var update =
                     new AdminRequest.UpdateTable(request.accountId(), request.tableName(), setting);
-            context.submit(new UpdateTask(context, works, update, request, reply), reply);
+            context.submit(new UpdateTask(context, workflows, update, request, reply), reply);
         } else {
-            context.submit(new ReplicaTask(context, works, request, reply), reply);
+            context.submit(new GlobalTableTask(context, workflows, request, reply), reply);
         }
     }
 
     /** Keeps the replicas of a deleted table for as long as the condition holds. */
     public void holdDeletions(Predicate<TableRecord> isHeld) {
-        works.holdDeletions(isHeld);
+        workflows.holdDeletions(isHeld);
     }
 
     public void changed(TableRecord record) {
-        namedKeys.note(record.table());
-        works.changed(record);
+        keyWarnings.note(record.table());
+        workflows.changed(record);
     }
 
     public void removed(TableId table) {
-        namedKeys.forget(table);
-        works.removed(table);
+        keyWarnings.forget(table);
+        workflows.removed(table);
     }
 
     public void hosted(GroupReplica replica) {
-        works.tell(replica.group(), work -> work.hosted(replica));
+        workflows.dispatch(replica.group(), workflow -> workflow.hosted(replica));
     }
 
     public void dropped(GroupReplica replica) {
-        works.tell(replica.group(), work -> work.dropped(replica));
+        workflows.dispatch(replica.group(), workflow -> workflow.dropped(replica));
     }
 
     public void defined(TableDefined answer) {
-        works.tell(answer.group(), work -> work.defined(answer));
+        workflows.dispatch(answer.group(), workflow -> workflow.defined(answer));
     }
 
     /** Advances the table of a group whose leader has reported. */
-    public void led(GroupId group) {
-        works.tell(group, _ -> {});
+    public void onRouteReported(GroupId group) {
+        workflows.dispatch(group, _ -> {});
     }
 
     /** Advances the work of every table. */
     public void advance() {
-        works.advanceAll();
+        workflows.advanceAll();
     }
 
-    public boolean isQuiet() {
-        return works.isEmpty();
+    public boolean isIdle() {
+        return workflows.isEmpty();
     }
 }

@@ -31,14 +31,14 @@ final class TableLayout {
         this.placement =
                 Placement.among(
                         context.records().nodes().nodes(),
-                        context.failures()::isAway,
-                        context.usage().headroom());
+                        context.failures()::isDown,
+                        context.usage().freeCapacity());
         this.first = context.records().counters();
         this.shards = context.host().shardsOfEachTable();
     }
 
     /** Returns the counters after the identifiers that this layout has used. */
-    Counters left() {
+    Counters countersAfter() {
         return first.after(tables, groups);
     }
 
@@ -82,7 +82,7 @@ final class TableLayout {
                                 billing.onDemandSinceMillis())));
     }
 
-    static boolean areMissing(TableDescriptor table) {
+    static boolean hasUnplacedIndexes(TableDescriptor table) {
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
             if (index.placement().equals(SecondaryIndex.Placement.NONE)) {
                 return true;

@@ -6,7 +6,7 @@ import dev.stator.controlplane.autoadmin.records.ResourcePolicy;
 import dev.stator.controlplane.autoadmin.records.SystemItems;
 import dev.stator.controlplane.autoadmin.records.SystemPartition;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.reports.Descriptions;
+import dev.stator.controlplane.autoadmin.reports.TableDescriptions;
 import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -37,9 +37,9 @@ final class TableReader {
 
     private final SystemPartition partition;
     private final ClusterRecords records;
-    private final Descriptions descriptions;
+    private final TableDescriptions descriptions;
 
-    TableReader(SystemPartition partition, ClusterRecords records, Descriptions descriptions) {
+    TableReader(SystemPartition partition, ClusterRecords records, TableDescriptions descriptions) {
         this.records = records;
         this.partition = partition;
         this.descriptions = descriptions;

@@ -14,16 +14,16 @@ import java.util.function.Consumer;
 
 /** A client's change of a table whose answer waits until the table's works have completed it. */
 abstract class TableTask extends ClientTask {
-    private final TableWorks works;
+    private final TableWorkflows workflows;
 
-    TableTask(AdminContext context, TableWorks works, Consumer<AdminResponse> reply) {
+    TableTask(AdminContext context, TableWorkflows workflows, Consumer<AdminResponse> reply) {
         super(context, reply);
-        this.works = works;
+        this.workflows = workflows;
     }
 
     /** Returns whether the quota allows one more table to be created, updated or deleted. */
     final boolean mayChangeOneMore() {
-        return works.mayChangeOneMore();
+        return workflows.mayChangeOneMore();
     }
 
     /** Returns why the account's quotas forbid the table as it is wanted. */
@@ -36,15 +36,15 @@ abstract class TableTask extends ClientTask {
 
     /** Goes on with the table after its new indexes have got partitions. */
     final void placeIndexes(TableDescriptor wanted, Consumer<TableDescriptor> then) {
-        if (!TableLayout.areMissing(wanted)) {
+        if (!TableLayout.hasUnplacedIndexes(wanted)) {
             then.accept(wanted);
             return;
         }
-        TableLayout places = new TableLayout(context());
-        TableDescriptor placed = places.withIndexes(wanted);
+        TableLayout layout = new TableLayout(context());
+        TableDescriptor placed = layout.withIndexes(wanted);
         records()
                 .allocate(
-                        places.left(),
+                        layout.countersAfter(),
                         commit -> {
                             if (commit == Commit.DONE) {
                                 then.accept(placed);
@@ -57,7 +57,7 @@ abstract class TableTask extends ClientTask {
     /**
      * Returns true for a change that routers must know, although no work follows from the record.
      */
-    boolean needsAnnouncement() {
+    boolean needsRouterWait() {
         return false;
     }
 
@@ -68,11 +68,11 @@ abstract class TableTask extends ClientTask {
 
     @Override
     protected final void answerWhenInEffect(TableId table, Runnable answer) {
-        if (needsAnnouncement()) {
-            works.announce(table);
+        if (needsRouterWait()) {
+            workflows.awaitRouters(table);
         }
-        if (needsAnnouncement() || takesEffectLater()) {
-            works.answerWhenDone(table, arrivedNanos(), answer);
+        if (needsRouterWait() || takesEffectLater()) {
+            workflows.answerWhenDone(table, arrivedNanos(), answer);
         } else {
             answer.run();
         }

@@ -35,11 +35,11 @@ final class UpdateTask extends TableTask {
 
     UpdateTask(
             AdminContext context,
-            TableWorks works,
+            TableWorkflows workflows,
             UpdateTable request,
             @Nullable ChangeReplicas decision,
             Consumer<AdminResponse> reply) {
-        super(context, works, reply);
+        super(context, workflows, reply);
         this.request = request;
         this.decision = decision;
     }
@@ -68,7 +68,7 @@ final class UpdateTask extends TableTask {
         if (decision == null
                 && table.settings().global() != null
                 && SharedSettings.isShared(request.change())) {
-            endUnchanged(new AdminResponse.IsGlobal(table.outline()));
+            endUnchanged(new AdminResponse.IsGlobal(table.header()));
             return;
         }
         long now = context().wallMillis();
@@ -82,7 +82,8 @@ final class UpdateTask extends TableTask {
                                 now,
                                 records().level());
         if (wanted.equals(table)) {
-            endUnchanged(context().descriptions().of(takesTime() ? updating(table) : table));
+            endUnchanged(
+                    context().descriptions().of(setsTableUpdating() ? updating(table) : table));
             return;
         }
         Optional<ApiError> aboveQuota = aboveQuota(wanted);
@@ -92,7 +93,7 @@ final class UpdateTask extends TableTask {
         }
         List<Long> switches = switches(before, wanted);
         boolean isChanging = table.status() == TableStatus.UPDATING;
-        if (takesTime() && !isChanging && !mayChangeOneMore()) {
+        if (setsTableUpdating() && !isChanging && !mayChangeOneMore()) {
             fail(AdminErrors.TOO_MANY_CHANGING);
             return;
         }
@@ -101,7 +102,8 @@ final class UpdateTask extends TableTask {
 
     private void write(TableRecord before, TableDescriptor wanted, List<Long> switches) {
         TableDescriptor table = before.table();
-        TableRecord changed = before.changed(takesTime() ? updating(wanted) : wanted, switches);
+        TableRecord changed =
+                before.changed(setsTableUpdating() ? updating(wanted) : wanted, switches);
         TableRecord after =
                 Compatibility.isAboutStreams(request.change())
                         ? changed.redefined(context().wallMillis())
@@ -121,9 +123,9 @@ final class UpdateTask extends TableTask {
         return switch (request.change()) {
             case TableChange.Capacity capacity
                     when isOnDemand(before) == isOnDemand(after)
-                            && (takesTime() || !capacity.indexes().isEmpty()) ->
+                            && (setsTableUpdating() || !capacity.indexes().isEmpty()) ->
                     TableChanges.withStatesOf(before, after);
-            case TableChange.StorageClass _, TableChange.Warmth _ ->
+            case TableChange.StorageClass _, TableChange.WarmCapacity _ ->
                     TableChanges.withStatesOf(before, after);
             case TableChange.Capacity _,
                     TableChange.IndexLimits _,
@@ -146,7 +148,7 @@ final class UpdateTask extends TableTask {
      * throttle.
      */
     @Override
-    boolean needsAnnouncement() {
+    boolean needsRouterWait() {
         return switch (request.change()) {
             case TableChange.Tags(var set, var removed) ->
                     set.containsKey(ThrottlingTag.KEY) || removed.contains(ThrottlingTag.KEY);
@@ -167,7 +169,7 @@ final class UpdateTask extends TableTask {
                     TableChange.StreamSetting _,
                     TableChange.ExpirySetting _,
                     TableChange.StorageClass _,
-                    TableChange.Warmth _,
+                    TableChange.WarmCapacity _,
                     TableChange.EncryptionKey _,
                     TableChange.IndexChange _,
                     TableChange.IndexAndMore _ ->
@@ -176,7 +178,7 @@ final class UpdateTask extends TableTask {
     }
 
     /** Returns whether the table becomes UPDATING. If only indexes change, only they do. */
-    private boolean takesTime() {
+    private boolean setsTableUpdating() {
         return switch (request.change()) {
             case TableChange.Capacity capacity ->
                     capacity.mode().isPresent() || capacity.throughput().isPresent();
@@ -185,7 +187,7 @@ final class UpdateTask extends TableTask {
                     TableChange.IndexChange _,
                     TableChange.IndexAndMore _ ->
                     true;
-            case TableChange.Warmth _,
+            case TableChange.WarmCapacity _,
                     TableChange.IndexLimits _,
                     TableChange.EncryptionKey _,
                     TableChange.ExpirySetting _,

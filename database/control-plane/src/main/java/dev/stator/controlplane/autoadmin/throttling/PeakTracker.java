@@ -29,14 +29,14 @@ final class PeakTracker {
     /** So many raises may wait in the queue of tasks, which the clients' changes share. */
     private static final int WRITING_MAX = 8;
 
-    private record Key(TableId tableOrIndex, Access access) {}
+    private record PeakKey(TableId tableOrIndex, Access access) {}
 
-    private static final class Tracked {
+    private static final class TrackedPeak {
         final TableId table;
         final OnDemandGrowth growth = new OnDemandGrowth();
         boolean isWriting;
 
-        Tracked(TableId table) {
+        TrackedPeak(TableId table) {
             this.table = table;
         }
     }
@@ -44,7 +44,7 @@ final class PeakTracker {
     private final AdminContext context;
 
     /** Has at most two entries for each table and index that exists. */
-    private final Map<Key, Tracked> tracked = new LinkedHashMap<>();
+    private final Map<PeakKey, TrackedPeak> tracked = new LinkedHashMap<>();
 
     private int writing;
 
@@ -52,18 +52,18 @@ final class PeakTracker {
         this.context = context;
     }
 
-    void see(Peak peak) {
-        Key key = new Key(peak.tableOrIndex(), peak.access());
-        Tracked entry =
+    void observe(Peak peak) {
+        PeakKey key = new PeakKey(peak.tableOrIndex(), peak.access());
+        TrackedPeak entry =
                 tracked.computeIfAbsent(
                         key,
                         _ ->
                                 context.tables()
                                         .tableOf(peak.tableOrIndex())
-                                        .map(Tracked::new)
+                                        .map(TrackedPeak::new)
                                         .orElse(null));
         if (entry != null) {
-            entry.growth.see(peak.unitsPerSecond());
+            entry.growth.observe(peak.unitsPerSecond());
         }
     }
 
@@ -75,7 +75,7 @@ final class PeakTracker {
     }
 
     /** Returns whether the entry is still needed. */
-    private boolean advance(Key key, Tracked entry) {
+    private boolean advance(PeakKey key, TrackedPeak entry) {
         TableDescriptor table =
                 context.tables()
                         .find(entry.table)
@@ -88,14 +88,14 @@ final class PeakTracker {
             return false;
         }
         ThrottlingSetting setting = context.throttling().setting();
-        long present = throughput.warm().units(key.access);
+        long current = throughput.warm().units(key.access);
         long quota = setting.quotasOf(table.accountId()).table().units(key.access);
         long periodNanos = TimeUnit.SECONDS.toNanos(setting.doublingSeconds());
-        long capacity = entry.growth.capacity(present, quota, periodNanos, context.nowNanos());
-        if (capacity > present && writing < WRITING_MAX) {
+        long capacity = entry.growth.capacity(current, quota, periodNanos, context.nowNanos());
+        if (capacity > current && writing < WRITING_MAX) {
             raise(key, entry, capacity);
         }
-        return !entry.growth.isAtRest(present, quota, periodNanos, context.nowNanos());
+        return !entry.growth.isAtRest(current, quota, periodNanos, context.nowNanos());
     }
 
     private boolean grows(TableDescriptor table) {
@@ -104,7 +104,7 @@ final class PeakTracker {
                 && context.throttling().modeOf(table) != ThrottlingMode.OFF;
     }
 
-    private void raise(Key key, Tracked entry, long capacity) {
+    private void raise(PeakKey key, TrackedPeak entry, long capacity) {
         entry.isWriting = true;
         writing++;
         context.change(
@@ -128,7 +128,7 @@ final class PeakTracker {
                         .findFirst();
     }
 
-    private static TableDescriptor warmed(TableDescriptor table, Key key, long capacity) {
+    private static TableDescriptor warmed(TableDescriptor table, PeakKey key, long capacity) {
         if (table.id().equals(key.tableOrIndex)) {
             TableSettings.Billing billing = table.settings().billing();
             Throughput warmer = billing.throughput().warmedTo(key.access, capacity);

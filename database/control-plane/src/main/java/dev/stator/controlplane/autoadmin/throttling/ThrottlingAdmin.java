@@ -53,9 +53,9 @@ public final class ThrottlingAdmin {
                 : new AdminResponse.Failed(FeatureLevel.NO_THROTTLING_YET);
     }
 
-    public void seen(PeaksSeen seen) {
+    public void onPeaks(PeaksSeen seen) {
         if (context.records().isLoaded()) {
-            seen.peaks().forEach(peaks::see);
+            seen.peaks().forEach(peaks::observe);
         }
     }
 
@@ -65,7 +65,7 @@ public final class ThrottlingAdmin {
         if (setting.version() > publishedVersion) {
             publishedVersion = setting.version();
             context.host().throttlingKnown(setting);
-            context.records().nodes().nodes().forEach(this::tell);
+            context.records().nodes().nodes().forEach(this::sendTo);
         }
     }
 
@@ -80,12 +80,12 @@ public final class ThrottlingAdmin {
             turn = (turn + 1) % TURNS;
             List<ClusterNode> nodes = context.records().nodes().nodes();
             for (int i = turn; i < nodes.size(); i += TURNS) {
-                tell(nodes.get(i));
+                sendTo(nodes.get(i));
             }
         }
     }
 
-    private void tell(ClusterNode node) {
+    private void sendTo(ClusterNode node) {
         context.send(
                 Address.admin(node.node()), new PushThrottling(context.records().throttling()));
     }
@@ -108,7 +108,7 @@ public final class ThrottlingAdmin {
             ThrottlingSetting before = records().throttling();
             ThrottlingSetting after;
             try {
-                after = SettingRules.apply(before, change);
+                after = ThrottlingSettingRules.apply(before, change);
             } catch (ApiException e) {
                 fail(e.error());
                 return;
@@ -125,8 +125,8 @@ public final class ThrottlingAdmin {
             }
             publish();
             context()
-                    .journal()
-                    .note(
+                    .eventLog()
+                    .log(
                             "an operator has changed the setting of throttling; the mode is "
                                     + context().throttling().mode().word());
             end(describe());

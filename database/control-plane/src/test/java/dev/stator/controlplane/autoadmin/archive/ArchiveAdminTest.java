@@ -30,8 +30,8 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
 import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.protocol.archive.ArchiveStatus.Finding;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
@@ -149,14 +149,14 @@ class ArchiveAdminTest {
         begin();
         GroupId unfolded = new GroupId(create(wanted("new")).partitions().getFirst().groupId());
         store.reachedLsns = Map.of(GroupId.SYSTEM, 7L, new GroupId(999), 8L);
-        assertThat(port(NODE_B).orders.folded()).isEmpty();
+        assertThat(port(NODE_B).orders.compacted()).isEmpty();
 
         world.offeredLevel = FeatureLevel.HELD_COPIES;
         port(NODE_B).heldGroups = List.of(GroupId.SYSTEM, unfolded, new GroupId(998));
         world.run(5_000);
 
-        assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
-                .containsExactly(new ArchiveOrders.Reached(GroupId.SYSTEM, 7));
+        assertThat(port(NODE_B).orders.compacted().orElseThrow().groups())
+                .containsExactly(new ArchiveOrders.CompactedLsn(GroupId.SYSTEM, 7));
     }
 
     @Test
@@ -164,12 +164,13 @@ class ArchiveAdminTest {
         world.offeredLevel = FeatureLevel.HELD_COPIES;
         begin();
         port(NODE_B).heldGroups = List.of(GroupId.SYSTEM);
-        store.reachedLsns = Map.of(GroupId.SYSTEM, ArchiveOrders.Reached.HOLE);
+        store.reachedLsns = Map.of(GroupId.SYSTEM, ArchiveOrders.CompactedLsn.HOLE);
         world.run(2_500);
 
-        assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
+        assertThat(port(NODE_B).orders.compacted().orElseThrow().groups())
                 .containsExactly(
-                        new ArchiveOrders.Reached(GroupId.SYSTEM, ArchiveOrders.Reached.HOLE));
+                        new ArchiveOrders.CompactedLsn(
+                                GroupId.SYSTEM, ArchiveOrders.CompactedLsn.HOLE));
     }
 
     @ParameterizedTest
@@ -195,10 +196,10 @@ class ArchiveAdminTest {
         port(NODE_B).heldGroups = List.of(ofTable, ofIndex, ofExempt);
         world.run(2_500);
 
-        assertThat(port(NODE_B).orders.folded().orElseThrow().groups())
+        assertThat(port(NODE_B).orders.compacted().orElseThrow().groups())
                 .containsExactly(
-                        new ArchiveOrders.Reached(ofIndex, Long.MAX_VALUE),
-                        new ArchiveOrders.Reached(ofExempt, Long.MAX_VALUE));
+                        new ArchiveOrders.CompactedLsn(ofIndex, Long.MAX_VALUE),
+                        new ArchiveOrders.CompactedLsn(ofExempt, Long.MAX_VALUE));
     }
 
     @Test
@@ -240,7 +241,7 @@ class ArchiveAdminTest {
         begin();
         Claim first = claim();
         port(NODE_C).uploads = upTo(5);
-        store.folded = List.of(new Folded(NODE_C, upTo(5)));
+        store.folded = List.of(new CompactedUploads(NODE_C, upTo(5)));
         world.isLost =
                 sent ->
                         sent.message() instanceof Message.AboutSpool
@@ -261,7 +262,8 @@ class ArchiveAdminTest {
                                 List.of(first.token(), claim().token()),
                                 true,
                                 0));
-        assertThat(assignment().vouched()).contains(new ArchiveAssignment.Vouched(NODE_C, upTo(5)));
+        assertThat(assignment().confirmedUploads())
+                .contains(new ArchiveAssignment.ConfirmedUploads(NODE_C, upTo(5)));
     }
 
     @Test
@@ -280,7 +282,7 @@ class ArchiveAdminTest {
         begin();
         port(NODE_C).uploads = upTo(4);
         world.crash(NODE_A);
-        store.folded = List.of(new Folded(NODE_C, upTo(5)));
+        store.folded = List.of(new CompactedUploads(NODE_C, upTo(5)));
         world.restart(NODE_A);
         world.lead(NODE_B);
         world.run(2_000);
@@ -302,7 +304,7 @@ class ArchiveAdminTest {
                     if (sent.from().node().equals(NODE_C)
                             && sent.message() instanceof Message.SpoolReported) {
                         port(NODE_C).uploads = upTo(5);
-                        store.folded = List.of(new Folded(NODE_C, upTo(5)));
+                        store.folded = List.of(new CompactedUploads(NODE_C, upTo(5)));
                     }
                     return false;
                 };
@@ -314,7 +316,8 @@ class ArchiveAdminTest {
     @Test
     void onlyARunThatFollowsAKnownOneProvesACopy() {
         List<Uploaded> both = List.of(new Uploaded(1, 3), new Uploaded(2, 1));
-        var manifest = new ArchiveStatus.Manifest(1, 1, 1, 1, List.of(new Folded(NODE_A, both)));
+        var manifest =
+                new ArchiveStatus.Manifest(1, 1, 1, 1, List.of(new CompactedUploads(NODE_A, both)));
 
         assertThat(manifest.isAheadOf(NODE_A, both)).isFalse();
         assertThat(manifest.isAheadOf(NODE_A, both.subList(1, 2))).as("forgotten run").isFalse();
@@ -387,8 +390,8 @@ class ArchiveAdminTest {
         delta.spool = new ArchiveReport.Spool(0, 0, 0, "no route");
         world.run(2_500);
 
-        assertThat(delta.orders.folded()).isEmpty();
-        assertThat(port(NODE_B).orders.folded()).isPresent();
+        assertThat(delta.orders.compacted()).isEmpty();
+        assertThat(port(NODE_B).orders.compacted()).isPresent();
         assertThat(world.ask(new ForwardedWrite(new RemoveNode("delta"))).toString())
                 .contains("changes that the archive lacks (no route)");
     }
@@ -403,10 +406,10 @@ class ArchiveAdminTest {
 
         delta.spool = new ArchiveReport.Spool(1, 1, 0, "");
         world.run(1_200);
-        long demand = delta.orders.demand();
+        long demand = delta.orders.uploadRequest();
         assertThat(world.ask(new ForwardedWrite(new RemoveNode("delta"))))
                 .isInstanceOf(AdminResponse.Nodes.class);
-        assertThat(delta.orders.demand()).isNotEqualTo(demand);
+        assertThat(delta.orders.uploadRequest()).isNotEqualTo(demand);
     }
 
     @Test
@@ -433,7 +436,9 @@ class ArchiveAdminTest {
 
     private NodeId nodeWithBase() {
         List<NodeId> nodes =
-                world.up().stream().filter(node -> !port(node).orders.bases().isEmpty()).toList();
+                world.up().stream()
+                        .filter(node -> !port(node).orders.fullCopies().isEmpty())
+                        .toList();
         assertThat(nodes).hasSize(1);
         return nodes.getFirst();
     }
@@ -443,23 +448,23 @@ class ArchiveAdminTest {
         begin();
         GroupId group = wantBase();
         NodeId node = nodeWithBase();
-        List<ArchiveOrders.Base> first = port(node).orders.bases();
+        List<ArchiveOrders.FullCopyOrder> first = port(node).orders.fullCopies();
         port(node).basesUnderWay = List.of(group);
         world.run(10_000);
-        assertThat(port(node).orders.bases()).as("under way").isEqualTo(first);
+        assertThat(port(node).orders.fullCopies()).as("under way").isEqualTo(first);
 
         port(node).basesUnderWay = List.of();
         port(node).uploads = upTo(1);
         world.run(10_000);
-        assertThat(port(node).orders.bases()).as("not folded").isEqualTo(first);
+        assertThat(port(node).orders.fullCopies()).as("not folded").isEqualTo(first);
 
-        store.folded = List.of(new Folded(node, upTo(1)));
+        store.folded = List.of(new CompactedUploads(node, upTo(1)));
         world.run(200);
-        assertThat(port(node).orders.bases()).hasSize(1).isNotEqualTo(first);
+        assertThat(port(node).orders.fullCopies()).hasSize(1).isNotEqualTo(first);
 
         store.wantedBases = List.of();
         world.run(1_200);
-        assertThat(port(node).orders.bases()).isEmpty();
+        assertThat(port(node).orders.fullCopies()).isEmpty();
     }
 
     @Test
@@ -480,24 +485,24 @@ class ArchiveAdminTest {
     void wishesDuringADemandShareTheNextOne() {
         begin();
         port(NODE_B).uploads = upTo(1);
-        port(NODE_B).doubts = new ArchiveReport.Doubts(1, List.of());
+        port(NODE_B).doubts = new ArchiveReport.ScrubRequests(1, List.of());
         world.run(1_200);
-        long first = port(NODE_C).orders.demand();
+        long first = port(NODE_C).orders.uploadRequest();
         assertThat(first).isNotZero();
-        assertThat(port(NODE_C).orders.demanded()).as("all, since they are few").isEmpty();
-        assertThat(assignment().demanded()).containsExactly(TableId.NONE);
+        assertThat(port(NODE_C).orders.requestedTables()).as("all, since they are few").isEmpty();
+        assertThat(assignment().requestedTables()).containsExactly(TableId.NONE);
 
-        port(NODE_B).doubts = new ArchiveReport.Doubts(2, List.of());
-        port(NODE_C).doubts = new ArchiveReport.Doubts(1, List.of());
+        port(NODE_B).doubts = new ArchiveReport.ScrubRequests(2, List.of());
+        port(NODE_C).doubts = new ArchiveReport.ScrubRequests(1, List.of());
         world.run(1_000);
-        assertThat(port(NODE_C).orders.demand()).as("not folded yet").isEqualTo(first);
+        assertThat(port(NODE_C).orders.uploadRequest()).as("not folded yet").isEqualTo(first);
 
-        store.folded = List.of(new Folded(NODE_B, upTo(1)));
+        store.folded = List.of(new CompactedUploads(NODE_B, upTo(1)));
         world.run(200);
-        long second = port(NODE_C).orders.demand();
+        long second = port(NODE_C).orders.uploadRequest();
         long sent = ordersSent();
         world.run(3_000);
-        assertThat(port(NODE_C).orders.demand()).isEqualTo(second).isNotEqualTo(first);
+        assertThat(port(NODE_C).orders.uploadRequest()).isEqualTo(second).isNotEqualTo(first);
         assertThat(ordersSent() - sent).as("a round a second again").isLessThanOrEqualTo(12);
     }
 
@@ -550,7 +555,7 @@ class ArchiveAdminTest {
         assertThat(listing.isChecking()).isTrue();
 
         world.run(100);
-        store.checkServed = assignment().checkDemand();
+        store.checkServed = assignment().checkRequest();
         assertThat(listing(false).isChecking()).isFalse();
     }
 

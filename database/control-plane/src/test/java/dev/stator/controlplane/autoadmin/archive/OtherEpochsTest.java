@@ -27,7 +27,7 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.archive.ArchiveListing;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.archive.ClusterRestore;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -57,7 +57,7 @@ class OtherEpochsTest implements OldArchivePort {
     private long endMillis;
 
     @Override
-    public Survey survey(ClusterRestore.Query query) {
+    public QueryState poll(ClusterRestore.Query query) {
         throw new UnsupportedOperationException();
     }
 
@@ -142,7 +142,11 @@ class OtherEpochsTest implements OldArchivePort {
                         new OldEpoch("scripted", "cluster", epoch),
                         isChecked,
                         new ArchiveStatus.Manifest(
-                                9, endMillis, 0, 0, List.of(new Folded(NODE_A, List.of(folded)))),
+                                9,
+                                endMillis,
+                                0,
+                                0,
+                                List.of(new CompactedUploads(NODE_A, List.of(folded)))),
                         Map.of(table, new Window(table, 0, endMillis * 1000, List.of())),
                         List.of(),
                         Map.of(),
@@ -231,7 +235,7 @@ class OtherEpochsTest implements OldArchivePort {
         world.run(40_000);
         assertThat(world.store.table(ACCOUNT, "music")).isPresent();
 
-        store.checkServed = portOf(leader).assignments.getLast().checkDemand();
+        store.checkServed = portOf(leader).assignments.getLast().checkRequest();
         world.run(5_000);
         assertThat(world.store.table(ACCOUNT, "music")).isEmpty();
     }
@@ -310,7 +314,7 @@ class OtherEpochsTest implements OldArchivePort {
     void anEpochOfOwnUploadsIsRestorableToItsEnd() {
         long first = begin();
         moveTo("other", 0);
-        assertThat(ordered.getFirst().places()).containsExactly("other", "scripted");
+        assertThat(ordered.getFirst().locations()).containsExactly("other", "scripted");
         assertThat(has(recordedMillis)).as("not read yet").isFalse();
         find(first, true, new Uploaded(RUN, 5));
         assertThat(has(endMillis)).isTrue();

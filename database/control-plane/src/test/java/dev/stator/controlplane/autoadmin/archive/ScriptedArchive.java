@@ -6,8 +6,8 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveReport.Uploaded;
 import dev.stator.protocol.archive.ArchiveStatus;
-import dev.stator.protocol.archive.ArchiveStatus.Folded;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class ScriptedArchive implements ArchivePort {
         /** The epoch that the state and the folded objects belong to; all others are empty. */
         long epoch;
 
-        List<Folded> folded = List.of();
+        List<CompactedUploads> folded = List.of();
         List<GroupId> wantedBases = List.of();
         List<ArchiveStatus.Window> windows = List.of();
         List<ArchiveStatus.Finding> findings = List.of();
@@ -51,7 +51,7 @@ final class ScriptedArchive implements ArchivePort {
     List<GroupId> basesUnderWay = List.of();
     List<GroupId> heldGroups = List.of();
     ArchiveReport.Spool spool = ArchiveReport.Spool.EMPTY;
-    ArchiveReport.Doubts doubts = ArchiveReport.Doubts.NONE;
+    ArchiveReport.ScrubRequests doubts = ArchiveReport.ScrubRequests.NONE;
 
     ScriptedArchive(Store store) {
         this.store = store;
@@ -63,8 +63,8 @@ final class ScriptedArchive implements ArchivePort {
     }
 
     @Override
-    public List<String> places() {
-        return List.of(location());
+    public List<String> locations() {
+        return List.of(displayLocation());
     }
 
     @Override
@@ -73,19 +73,19 @@ final class ScriptedArchive implements ArchivePort {
     }
 
     @Override
-    public String location() {
+    public String displayLocation() {
         return ownPlace == null ? store.place : ownPlace;
     }
 
     @Override
-    public void obey(ArchiveOrders given) {
+    public void apply(ArchiveOrders given) {
         orders = given;
     }
 
     @Override
     public ArchiveReport report() {
         return new ArchiveReport(
-                uploads, orders.demand(), basesUnderWay, spool, doubts, heldGroups);
+                uploads, orders.uploadRequest(), basesUnderWay, spool, doubts, heldGroups);
     }
 
     @Override
@@ -100,7 +100,7 @@ final class ScriptedArchive implements ArchivePort {
     }
 
     @Override
-    public void dismiss() {
+    public void stopArchiver() {
         assignment = null;
     }
 
@@ -125,7 +125,7 @@ final class ScriptedArchive implements ArchivePort {
                 store.findings,
                 store.wantedBases,
                 new ArchiveStatus.Check(0, store.checkServed),
-                new ArchivedMoments(
+                new RestorableSpans(
                         Set.of(),
                         _ -> null,
                         Set.of(),

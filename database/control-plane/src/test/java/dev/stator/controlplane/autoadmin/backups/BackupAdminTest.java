@@ -16,8 +16,8 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
 import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
 import dev.stator.protocol.jobs.JobWorker;
@@ -64,7 +64,7 @@ class BackupAdminTest extends BackupFixture {
         Backup backup = create();
         long aheadMicros = (backup.createdMillis() + 60_000) * MICROS;
         world.run(1_000);
-        assertThat(now(backup).moment()).isEmpty();
+        assertThat(now(backup).restorePoint()).isEmpty();
 
         reach(source, aheadMicros);
         assertThat(momentOf(now(backup))).isEqualTo(aheadMicros + MICROS - 1);
@@ -157,7 +157,7 @@ class BackupAdminTest extends BackupFixture {
         assertThat(List.of(world.answer(first), world.answer(second)))
                 .hasExactlyElementsOfTypes(AdminResponse.Table.class, AdminResponse.Failed.class);
         assertThat(((JobOrder.Load) leader().orders.getFirst().task()).source())
-                .isEqualTo(backup.moment().orElseThrow());
+                .isEqualTo(backup.restorePoint().orElseThrow());
         assertThat(refused(new AdminRequest.DeleteBackup(backup.key())))
                 .isInstanceOf(ApiError.BackupInUse.class);
 
@@ -212,7 +212,7 @@ class BackupAdminTest extends BackupFixture {
         assertThat(world.ask(acceptance)).isEqualTo(new AdminResponse.Answered(LossListing.NONE));
         changeLeader();
 
-        assertThat(now(backup).state()).isInstanceOf(Backup.GivenUp.class);
+        assertThat(now(backup).state()).isInstanceOf(Backup.LossAccepted.class);
         assertThat(pins()).isEmpty();
         assertThat(refused(restore(backup, "gone"))).isInstanceOf(ApiError.BackupNotFound.class);
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(7);
@@ -259,7 +259,7 @@ class BackupAdminTest extends BackupFixture {
     @Test
     void aWindowIsGivenUpOnlyOnceTheArchiveSaysSo() {
         lostMoments =
-                List.of(new ArchivedMoments.Loss(source, 0, world.wallMillis() * MICROS, CAUSE));
+                List.of(new RestorableSpans.Loss(source, 0, world.wallMillis() * MICROS, CAUSE));
         ArchiveCall.Loss loss = losses().losses().getFirst();
         assertThat(loss.detail()).contains(SOURCE, CAUSE);
 

@@ -19,10 +19,10 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.archive.ArchivedMoments.Reach;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.archive.BackupQuery;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.archive.RestorableSpans.TableProgress;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -44,7 +44,7 @@ abstract class BackupFixture {
 
     final SmallWorld world = new SmallWorld(1);
     final Map<NodeId, ScriptedNode> nodes = new TreeMap<>();
-    final Map<TableId, Reach> reaches = new TreeMap<>();
+    final Map<TableId, TableProgress> reaches = new TreeMap<>();
     List<Window> windows = List.of();
     Set<Pin> wholePins = Set.of();
     boolean isFull;
@@ -52,7 +52,7 @@ abstract class BackupFixture {
     boolean isStoreDown;
     boolean checksObjects = true;
     Map<Pin, String> lostPins = Map.of();
-    List<ArchivedMoments.Loss> lostMoments = List.of();
+    List<RestorableSpans.Loss> lostMoments = List.of();
     TableId source = TableId.NONE;
 
     @BeforeEach
@@ -65,7 +65,7 @@ abstract class BackupFixture {
                     new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreDown));
             node.moments =
                     () ->
-                            new ArchivedMoments(
+                            new RestorableSpans(
                                     wholePins,
                                     reaches::get,
                                     Set.of(),
@@ -79,7 +79,7 @@ abstract class BackupFixture {
                                     checksObjects
                                             ? Objects.requireNonNull(node.assignment)
                                                     .newBackups()
-                                                    .demand()
+                                                    .request()
                                             : 0);
             nodes.put(id, node);
             host.archive = Optional.of(node);
@@ -144,7 +144,7 @@ abstract class BackupFixture {
         for (int i = 0; i < 100 && leader().demand == before; i++) {
             world.run(500);
         }
-        reaches.put(table, new Reach(leader().demand, highestMicros));
+        reaches.put(table, new TableProgress(leader().demand, highestMicros));
         world.run(300);
     }
 
@@ -157,7 +157,7 @@ abstract class BackupFixture {
     }
 
     static long momentOf(Backup backup) {
-        return backup.moment().orElseThrow().atMicros();
+        return backup.restorePoint().orElseThrow().atMicros();
     }
 
     ArchiveCall.Losses losses() {
@@ -198,6 +198,6 @@ abstract class BackupFixture {
     }
 
     void waitOutLastMarks() {
-        world.run((int) TimeUnit.NANOSECONDS.toMillis(Creation.LAST_MARKS_NANOS));
+        world.run((int) TimeUnit.NANOSECONDS.toMillis(BackupCreation.LAST_WATERMARKS_NANOS));
     }
 }

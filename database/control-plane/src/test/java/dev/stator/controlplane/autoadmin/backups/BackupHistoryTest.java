@@ -150,7 +150,7 @@ class BackupHistoryTest {
         }
 
         private static Pin pinOf(Backup backup) {
-            return new Pin(backup.table().id(), backup.moment().orElseThrow().atMicros());
+            return new Pin(backup.table().id(), backup.restorePoint().orElseThrow().atMicros());
         }
 
         /** An archivist may thin a moment out as soon as one assignment lacks its pin. */
@@ -183,7 +183,7 @@ class BackupHistoryTest {
                     .as("the records in the archive, when %s is available", backup.key())
                     .anyMatch(kept ->
                             kept.key().equals(backup.key())
-                                    && kept.moment().equals(backup.moment()));
+                                    && kept.restorePoint().equals(backup.restorePoint()));
         }
 
         void calmDown() {

@@ -8,9 +8,9 @@ import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.archive.ArchivedMoments.Reach;
 import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.archive.RestorableSpans.TableProgress;
 import dev.stator.protocol.format.ArchiveRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class LaggingArchive {
         CHECKS
     }
 
-    private record TableMark(Reach reach, long settledMicros) {}
+    private record TableMark(TableProgress reach, long settledMicros) {}
 
     private record SystemMark(long demand, List<Backup> backups) {}
 
@@ -61,7 +61,7 @@ final class LaggingArchive {
     private final TableId table;
     private final Queue<TableMark> tableMarks = new ArrayDeque<>();
     private final Queue<SystemMark> systemMarks = new ArrayDeque<>();
-    private final Map<TableId, Reach> reaches = new TreeMap<>();
+    private final Map<TableId, TableProgress> reaches = new TreeMap<>();
     private final Map<Long, Long> checkedByToken = new TreeMap<>();
     private Optional<Check> running = Optional.empty();
     private long lastDemand;
@@ -89,11 +89,11 @@ final class LaggingArchive {
                 .collect(Collectors.toSet());
     }
 
-    private ArchivedMoments momentsAt(ScriptedNode node) {
+    private RestorableSpans momentsAt(ScriptedNode node) {
         ArchiveAssignment assignment = Objects.requireNonNull(node.assignment);
-        return ArchivedMoments.NONE
-                .withWholePins(wholePins(assignment))
-                .withReaches(reaches::get)
+        return RestorableSpans.NONE
+                .withIntactPins(wholePins(assignment))
+                .withProgress(reaches::get)
                 .withBackupsChecked(checkedByToken.getOrDefault(assignment.claim().token(), 0L));
     }
 
@@ -101,7 +101,7 @@ final class LaggingArchive {
         cluster.nodes.values().forEach(this::mark);
         if (!hasLastMark && world.store.tables().isEmpty()) {
             hasLastMark = true;
-            Reach last = new Reach(ArchiveRecord.Mark.LAST, highestMicros);
+            TableProgress last = new TableProgress(ArchiveRecord.Watermark.LAST, highestMicros);
             tableMarks.add(new TableMark(last, Math.max(nowMicros(), highestMicros + MICROS)));
         }
         while (goesOn(Work.TABLE_UPLOADS) && !tableMarks.isEmpty()) {
@@ -109,7 +109,7 @@ final class LaggingArchive {
         }
         while (goesOn(Work.SYSTEM_UPLOADS) && !systemMarks.isEmpty()) {
             SystemMark mark = systemMarks.remove();
-            reaches.put(TableId.NONE, new Reach(mark.demand(), 0));
+            reaches.put(TableId.NONE, new TableProgress(mark.demand(), 0));
             records = mark.backups();
         }
         if (goesOn(Work.CHECKS)) {
@@ -128,7 +128,8 @@ final class LaggingArchive {
         lastDemand = node.demand;
         systemMarks.add(new SystemMark(lastDemand, cluster.backups));
         if (!hasLastMark && (node.demanded.isEmpty() || node.demanded.contains(table))) {
-            tableMarks.add(new TableMark(new Reach(lastDemand, highestMicros), nowMicros()));
+            tableMarks.add(
+                    new TableMark(new TableProgress(lastDemand, highestMicros), nowMicros()));
         }
     }
 
@@ -152,12 +153,12 @@ final class LaggingArchive {
                 Optional.ofNullable(cluster.leader().assignment)
                         .filter(given -> given.newBackups().tables().contains(table))
                         .filter(given ->
-                                given.newBackups().demand()
+                                given.newBackups().request()
                                         > checkedByToken.getOrDefault(given.claim().token(), 0L))
                         .map(given ->
                                 new Check(
                                         given.claim().token(),
-                                        given.newBackups().demand(),
+                                        given.newBackups().request(),
                                         wholePins(given)));
     }
 }

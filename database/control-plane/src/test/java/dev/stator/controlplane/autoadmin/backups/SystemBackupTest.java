@@ -13,9 +13,9 @@ import dev.stator.protocol.admin.AdminRequest.ForwardedRead;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
-import dev.stator.protocol.archive.ArchivedMoments.Reach;
 import dev.stator.protocol.archive.Backup;
+import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.archive.RestorableSpans.TableProgress;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.jobs.JobProgress;
 import dev.stator.protocol.jobs.JobWorker;
@@ -46,10 +46,10 @@ class SystemBackupTest extends BackupFixture {
         Backup backup = systemBackups().getFirst();
         assertThat(backup.name()).isEqualTo("orders$DeletedTableBackup");
         assertThat(backup.id()).endsWith("-00000000");
-        assertThat(backup.moment()).isEmpty();
+        assertThat(backup.restorePoint()).isEmpty();
 
         windows = List.of(new Window(source, 0, settledMicros + 7_500, List.of()));
-        reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, 0));
+        reaches.put(source, new TableProgress(ArchiveRecord.Watermark.LAST, 0));
         world.run(300);
 
         assertThat(momentOf(now(backup))).isEqualTo(settledMicros + 6_999);
@@ -106,9 +106,9 @@ class SystemBackupTest extends BackupFixture {
         long settledMicros = deleteWithRecovery();
         lostMoments =
                 List.of(
-                        new ArchivedMoments.Loss(
+                        new RestorableSpans.Loss(
                                 source, settledMicros + 1, settledMicros + 7_999, CAUSE));
-        reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, settledMicros + 5_000));
+        reaches.put(source, new TableProgress(ArchiveRecord.Watermark.LAST, settledMicros + 5_000));
         world.run(300);
         Backup backup = systemBackups().getFirst();
         assertThat(momentOf(backup)).isEqualTo(settledMicros + 7_999);
@@ -177,7 +177,7 @@ class SystemBackupTest extends BackupFixture {
         isStoreDown = false;
         leader().wantedBases = List.of();
         assertThat(isKeptFor(10)).as("before the archive knows what it wants").isTrue();
-        reaches.put(source, new Reach(leader().demand, 0));
+        reaches.put(source, new TableProgress(leader().demand, 0));
         assertThat(isKeptFor(5)).as("before it has a moment").isTrue();
         windows = List.of(new Window(source, 0, 1, List.of()));
         assertThat(isKeptFor(5)).isFalse();
@@ -299,7 +299,7 @@ class SystemBackupTest extends BackupFixture {
 
         leader().error = "";
         assertThat(isKeptFor(5)).isTrue();
-        leader().checked = Objects.requireNonNull(leader().assignment).checkDemand();
+        leader().checked = Objects.requireNonNull(leader().assignment).checkRequest();
         assertThat(isKeptFor(5)).isFalse();
     }
 
@@ -314,10 +314,10 @@ class SystemBackupTest extends BackupFixture {
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
         assertThat(isKeptFor(40)).isTrue();
 
-        leader().checked = Objects.requireNonNull(leader().assignment).checkDemand();
+        leader().checked = Objects.requireNonNull(leader().assignment).checkRequest();
         assertThat(isKeptFor(5)).isFalse();
         changeLeader();
-        assertThat(Objects.requireNonNull(leader().assignment).checkDemand()).isZero();
+        assertThat(Objects.requireNonNull(leader().assignment).checkRequest()).isZero();
     }
 
     @Test
@@ -365,7 +365,7 @@ class SystemBackupTest extends BackupFixture {
         world.wallAheadMillis = -TimeUnit.DAYS.toMillis(365);
         deleteWithRecovery();
         windows = List.of(new Window(source, 0, rightMillis * MICROS + 999, List.of()));
-        reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, 0));
+        reaches.put(source, new TableProgress(ArchiveRecord.Watermark.LAST, 0));
         world.run(300);
 
         assertThat(systemBackups().getFirst().createdMillis()).isEqualTo(rightMillis);

@@ -10,7 +10,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.archive.Backup;
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ public final class ArchivedCluster {
     /** The stored records, as of the last tick. */
     public List<Backup> backups = List.of();
 
-    List<Transfer> transfers = List.of();
+    List<ImportExport> transfers = List.of();
 
     private final Faults noFaults;
     private long ledMillis;
@@ -105,7 +105,7 @@ public final class ArchivedCluster {
 
     private void restart(NodeId id) {
         world.crash(id);
-        node(id).dismiss();
+        node(id).stopArchiver();
         node(id).assign(List.of());
         world.restart(id);
     }

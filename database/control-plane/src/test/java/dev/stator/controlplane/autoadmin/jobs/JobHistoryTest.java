@@ -19,15 +19,15 @@ import dev.stator.protocol.archive.ArchiveAssignment.Pin;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
 import dev.stator.protocol.importexport.BucketPath;
 import dev.stator.protocol.importexport.ExportFilter;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
 import dev.stator.protocol.jobs.JobWorker.Report;
 import dev.stator.protocol.jobs.JobWorker.State;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.messages.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,30 +164,30 @@ class JobHistoryTest {
                                 atMillis);
                 case 1 ->
                         transfer(
-                                source.outline(),
-                                new TransferSpec.Export(
+                                source.header(),
+                                new ImportExportSpec.Export(
                                         path,
-                                        TransferSpec.Format.ION,
+                                        ImportExportSpec.Format.ION,
                                         false,
                                         atMillis,
                                         Optional.empty(),
-                                        TransferSpec.Sse.NONE,
+                                        ImportExportSpec.Sse.NONE,
                                         ExportFilter.NONE));
                 default ->
                         transfer(
                                 wanted(target),
-                                new TransferSpec.Import(
+                                new ImportExportSpec.Import(
                                         path,
-                                        TransferSpec.Format.CSV,
-                                        TransferSpec.Compression.NONE,
+                                        ImportExportSpec.Format.CSV,
+                                        ImportExportSpec.Compression.NONE,
                                         Optional.empty(),
                                         List.of(),
                                         Optional.empty()));
             };
         }
 
-        private static AdminRequest transfer(TableDescriptor table, TransferSpec spec) {
-            return new AdminRequest.StartTransfer(table, "local", Optional.empty(), spec);
+        private static AdminRequest transfer(TableDescriptor table, ImportExportSpec spec) {
+            return new AdminRequest.StartImportExport(table, "local", Optional.empty(), spec);
         }
 
         private void cancelOneWith(long itemsMin) {
@@ -262,7 +262,7 @@ class JobHistoryTest {
             return new Report(order.id(), State.RUNNING, order.from(), "");
         }
 
-        private static List<TableMoment> momentsOf(JobOrder order) {
+        private static List<RestorePoint> momentsOf(JobOrder order) {
             return switch (order.task()) {
                 case JobOrder.Load load -> List.of(load.source());
                 case JobOrder.Export export -> export.sources();
@@ -270,7 +270,7 @@ class JobHistoryTest {
             };
         }
 
-        private void checkReadable(TableMoment moment) {
+        private void checkReadable(RestorePoint moment) {
             assertThat(moment.atMicros())
                     .isLessThanOrEqualTo(cluster.windows.getFirst().latestMicros());
         }
@@ -288,7 +288,7 @@ class JobHistoryTest {
             if (job.state() == Job.State.DONE) {
                 assertThat(job.progress().items()).as("the items of %s", job).isEqualTo(ITEMS);
             } else if (job.state() == Job.State.FAILED) {
-                assertThat(job.detail()).isIn(CAUSE, Attempts.FAILURE);
+                assertThat(job.detail()).isIn(CAUSE, JobAttempts.FAILURE);
             }
         }
 
@@ -308,11 +308,11 @@ class JobHistoryTest {
             }
         }
 
-        private void checkTransfer(Transfer transfer) {
-            if (transfer.outcome().status() == Transfer.Status.COMPLETED) {
+        private void checkTransfer(ImportExport transfer) {
+            if (transfer.outcome().status() == ImportExport.Status.COMPLETED) {
                 assertThat(transfer.outcome().counts().items()).isEqualTo(ITEMS);
                 assertThat(moved).containsEntry(transfer.id(), ITEMS);
-            } else if (!transfer.hasEnded() && transfer.spec() instanceof TransferSpec.Export) {
+            } else if (!transfer.hasEnded() && transfer.spec() instanceof ImportExportSpec.Export) {
                 checkPinned(transfer.id(), transfer.atMicros());
             }
         }
@@ -344,7 +344,7 @@ class JobHistoryTest {
 
         private boolean isQuiet() {
             return jobs.values().stream().allMatch(Job::hasEnded)
-                    && cluster.transfers.stream().allMatch(Transfer::hasEnded)
+                    && cluster.transfers.stream().allMatch(ImportExport::hasEnded)
                     && world.store.tables().stream()
                             .allMatch(it ->
                                     it.status() == TableStatus.ACTIVE && !it.table().isRestoring());
@@ -362,8 +362,8 @@ class JobHistoryTest {
                                     .filter(job -> job.state() == Job.State.DONE && !isExport(job))
                                     .map(Job::id)
                                     .toList());
-            for (Transfer transfer : cluster.transfers) {
-                assertThat(transfer.outcome().status() == Transfer.Status.COMPLETED)
+            for (ImportExport transfer : cluster.transfers) {
+                assertThat(transfer.outcome().status() == ImportExport.Status.COMPLETED)
                         .as("%s follows its job", transfer.outcome())
                         .isEqualTo(stateOf(transfer.id()) == Job.State.DONE);
             }
@@ -388,8 +388,8 @@ class JobHistoryTest {
                 switch (world.answers.get(call)) {
                     case AdminResponse.Table told ->
                             assertThat(jobs).containsKey(told.table().id().value());
-                    case AdminResponse.Transfers told ->
-                            assertThat(jobs).containsKey(told.transfers().getFirst().id());
+                    case AdminResponse.ImportExports told ->
+                            assertThat(jobs).containsKey(told.importExports().getFirst().id());
                     case null, default -> {}
                 }
             }
@@ -400,8 +400,8 @@ class JobHistoryTest {
         }
 
         private static boolean isExport(Job job) {
-            return job.subject() instanceof Job.Transferring subject
-                    && subject.kind() == TransferSpec.Kind.EXPORT;
+            return job.definition() instanceof Job.ImportingExporting subject
+                    && subject.kind() == ImportExportSpec.Kind.EXPORT;
         }
     }
 }

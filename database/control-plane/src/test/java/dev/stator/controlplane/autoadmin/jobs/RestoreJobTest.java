@@ -17,7 +17,7 @@ import dev.stator.controlplane.autoadmin.records.StreamRecord;
 import dev.stator.controlplane.autoadmin.records.StreamResource;
 import dev.stator.controlplane.autoadmin.records.SystemItems;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
-import dev.stator.controlplane.autoadmin.tables.IndexWorkTest;
+import dev.stator.controlplane.autoadmin.tables.IndexWorkflowTest;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ControlCall.ListEvents;
@@ -40,8 +40,8 @@ import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
 import dev.stator.protocol.archive.ClusterRestore;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
@@ -90,7 +90,7 @@ class RestoreJobTest {
         world.lead(NODE_A);
         world.run(500);
         world.ask(new AdminRequest.CreateTable(wanted(SOURCE)));
-        world.ask(IndexWorkTest.add(SOURCE, "by-day"));
+        world.ask(IndexWorkflowTest.add(SOURCE, "by-day"));
         world.run(2_000);
         enabledMillis =
                 ((AdminResponse.Recovery)
@@ -328,7 +328,7 @@ class RestoreJobTest {
 
         isStoreAway = false;
         world.ask(latest);
-        assertThat(job().subject())
+        assertThat(job().definition())
                 .isEqualTo(new Job.Restoring(ACCOUNT, SOURCE, TARGET, enabledMillis + 8_999));
     }
 
@@ -473,7 +473,7 @@ class RestoreJobTest {
                 Optional.of(
                         new OldArchivePort() {
                             @Override
-                            public Survey survey(ClusterRestore.Query query) {
+                            public QueryState poll(ClusterRestore.Query query) {
                                 return plan;
                             }
 
@@ -566,7 +566,7 @@ class RestoreJobTest {
         long fatal = job().id();
         world.ask(restore("beside", enabledMillis));
         int begun = 1;
-        for (int tenure = 0; tenure < 2 * Attempts.MAX; tenure++) {
+        for (int tenure = 0; tenure < 2 * JobAttempts.MAX; tenure++) {
             ScriptedNode leader = nextTenure(tenure);
             if (leader.orders.stream().noneMatch(order -> order.id() == fatal)) {
                 leader.report(
@@ -576,16 +576,16 @@ class RestoreJobTest {
             begun += leader.orders.stream().anyMatch(order -> order.id() == fatal) ? 1 : 0;
         }
 
-        assertThat(begun).isEqualTo(Attempts.MAX);
+        assertThat(begun).isEqualTo(JobAttempts.MAX);
         assertThat(((AdminResponse.Jobs) world.ask(new ForwardedRead(new ListJobs()))).jobs())
                 .extracting(Job::detail)
-                .containsExactly(Attempts.FAILURE, "loading items");
+                .containsExactly(JobAttempts.FAILURE, "loading items");
     }
 
     @Test
     void tenuresInWhichAJobWaitsDoNotCount() {
         begin();
-        for (int tenure = 0; tenure < 2 * Attempts.MAX; tenure++) {
+        for (int tenure = 0; tenure < 2 * JobAttempts.MAX; tenure++) {
             ScriptedNode leader = nextTenure(tenure);
             leader.report(JobWorker.State.WAITING, JobProgress.NONE, "the store is away");
             world.run(500);
@@ -602,7 +602,7 @@ class RestoreJobTest {
         begin();
         List<JobOrder> orders = node(NODE_A).orders;
         JobList list = JobList.NONE.with(List.of(job()), _ -> true);
-        Attempts attempts = new Attempts();
+        JobAttempts attempts = new JobAttempts();
 
         assertThat(attempts.admit(orders, Map.of(), list, false)).isEmpty();
         assertThat(attempts.admit(orders, Map.of(), list, false)).isEmpty();
@@ -673,7 +673,7 @@ class RestoreJobTest {
                         new Window(TableId.NONE, 0, world.wallMillis() * MICROS, gaps));
         node(NODE_A).moments =
                 () ->
-                        new ArchivedMoments(
+                        new RestorableSpans(
                                 Set.of(),
                                 _ -> null,
                                 Set.of(),

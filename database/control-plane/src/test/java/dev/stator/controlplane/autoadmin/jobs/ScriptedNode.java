@@ -9,11 +9,11 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.Window;
-import dev.stator.protocol.archive.ArchivedMoments;
+import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
 import dev.stator.protocol.jobs.JobWorker;
-import dev.stator.protocol.jobs.TableMoment;
+import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +29,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public @Nullable ArchiveAssignment assignment;
     public final List<ArchiveAssignment> assignments = new ArrayList<>();
     public List<JobOrder> orders = List.of();
-    public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
+    public Supplier<RestorableSpans> moments = () -> RestorableSpans.NONE;
     public String error = "";
     public String location = "scripted";
     public long checked;
@@ -58,7 +58,11 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     @Override
     public ArchiveReport report() {
         return new ArchiveReport(
-                List.of(), 0, basesUnderWay, ArchiveReport.Spool.EMPTY, ArchiveReport.Doubts.NONE);
+                List.of(),
+                0,
+                basesUnderWay,
+                ArchiveReport.Spool.EMPTY,
+                ArchiveReport.ScrubRequests.NONE);
     }
 
     @Override
@@ -67,8 +71,8 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
-    public List<String> places() {
-        return List.of(location());
+    public List<String> locations() {
+        return List.of(displayLocation());
     }
 
     @Override
@@ -77,15 +81,15 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
-    public String location() {
+    public String displayLocation() {
         return location;
     }
 
     @Override
-    public void obey(ArchiveOrders given) {
+    public void apply(ArchiveOrders given) {
         spooled.add(given.tables());
-        demand = given.demand();
-        demanded = given.demanded();
+        demand = given.uploadRequest();
+        demanded = given.requestedTables();
     }
 
     @Override
@@ -106,7 +110,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
-    public void dismiss() {
+    public void stopArchiver() {
         assignment = null;
     }
 
@@ -136,7 +140,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
-    public Supplier<Optional<JobWorker.Found>> find(TableMoment moment, PlacementKey key) {
+    public Supplier<Optional<JobWorker.Found>> find(RestorePoint moment, PlacementKey key) {
         return () -> found;
     }
 }

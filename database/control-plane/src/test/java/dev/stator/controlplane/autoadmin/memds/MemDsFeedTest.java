@@ -31,12 +31,12 @@ import dev.stator.protocol.messages.MetadataMessage.FindTable;
 import dev.stator.protocol.messages.MetadataMessage.GroupFound;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.PartitionFound;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.RoutesCompared;
-import dev.stator.protocol.messages.MetadataMessage.Spot;
 import dev.stator.protocol.messages.MetadataMessage.TableFound;
-import dev.stator.protocol.messages.MetadataMessage.TablesTaken;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.messages.MetadataMessage.TablesApplied;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayDeque;
@@ -56,7 +56,7 @@ class MemDsFeedTest {
 
     private static final long ROUND_TRIP_NANOS = 200_000_000;
 
-    private final Agenda agenda = new Agenda();
+    private final TaskQueue agenda = new TaskQueue();
     private final Deque<Envelope> network = new ArrayDeque<>();
     private final List<Envelope> sent = new ArrayList<>();
     private final Map<NodeId, MemDs> nodes = new TreeMap<>();
@@ -68,8 +68,8 @@ class MemDsFeedTest {
     MemDsFeedTest() {
         NODES.forEach(node -> start(node.node()));
         agenda.begin(nowNanos);
-        MemDsFeed.Voice voice =
-                new MemDsFeed.Voice(
+        MemDsFeed.Sender voice =
+                new MemDsFeed.Sender(
                         Address.admin(NODE_A),
                         1,
                         () -> ++callIds,
@@ -84,7 +84,7 @@ class MemDsFeedTest {
 
     private void start(NodeId node) {
         MemDs started = new MemDs(Address.memDs(node), this::send, () -> {});
-        started.become(NODES);
+        started.setNodes(NODES);
         nodes.put(node, started);
     }
 
@@ -106,8 +106,8 @@ class MemDsFeedTest {
     private void deliver(int messagesMax) {
         for (int i = 0; i < messagesMax && !network.isEmpty(); i++) {
             Envelope next = network.remove();
-            if (next.message() instanceof TablesTaken answer) {
-                feed.taken(next.from().node(), answer);
+            if (next.message() instanceof TablesApplied answer) {
+                feed.onAck(next.from().node(), answer);
             } else if (next.to().role() == Address.Role.MEMDS) {
                 node(next.to().node()).receive(next, nowNanos);
             }
@@ -122,8 +122,8 @@ class MemDsFeedTest {
     private void pass(long nanos) {
         nowNanos += nanos;
         agenda.begin(nowNanos);
-        feed.beginProof();
-        feed.proved();
+        feed.beginReadIndex();
+        feed.readIndexConfirmed();
         feed.tick();
     }
 
@@ -143,14 +143,14 @@ class MemDsFeedTest {
         publish(active("small", 1, 3));
         publish(huge);
         deliver(30);
-        assertThat(feed.isTold(huge.id())).isFalse();
+        assertThat(feed.isConfirmed(huge.id())).isFalse();
         settle();
 
-        assertThat(feed.isTold(huge.id())).isTrue();
+        assertThat(feed.isConfirmed(huge.id())).isTrue();
         assertThat(node(NODE_C).find(ACCOUNT, "huge")).contains(huge);
         assertThat(sent).allMatch(envelope -> bytes(envelope) < 50_000);
         assertThat(ask(NODE_C, new FindTable(7, ACCOUNT, "huge")))
-                .isEqualTo(new TableFound(7, Optional.of(huge.outline()), false));
+                .isEqualTo(new TableFound(7, Optional.of(huge.header()), false));
         assertThat(ask(NODE_C, new FindGroup(8, huge.id(), new GroupId(100_005))))
                 .isEqualTo(new GroupFound(8, Optional.of(huge.partitions().get(5))));
     }
@@ -169,7 +169,11 @@ class MemDsFeedTest {
 
         assertThat(sent).as("a push and its answer for each node").hasSize(2 * NODES.size());
         assertThat(node(NODE_B).find(ACCOUNT, "large")).contains(after);
-        assertThat(node(NODE_B).find(LARGE.id(), new Spot.At(from)).orElseThrow().leader())
+        assertThat(
+                        node(NODE_B)
+                                .find(LARGE.id(), new PartitionSelector.At(from))
+                                .orElseThrow()
+                                .leader())
                 .contains(NODE_C);
     }
 
@@ -189,9 +193,13 @@ class MemDsFeedTest {
         }
         settle();
 
-        assertThat(feed.isTold(table.id())).isTrue();
+        assertThat(feed.isConfirmed(table.id())).isTrue();
         assertThat(node(NODE_A).find(ACCOUNT, "large")).contains(table);
-        assertThat(node(NODE_A).find(new TableId(2_000), new Spot.At(PlacementKey.FIRST)))
+        assertThat(
+                        node(NODE_A)
+                                .find(
+                                        new TableId(2_000),
+                                        new PartitionSelector.At(PlacementKey.FIRST)))
                 .isEmpty();
     }
 
@@ -225,7 +233,7 @@ class MemDsFeedTest {
         publish(LARGE);
         deliver(NODES.size());
 
-        Spot last = new Spot.Below(Optional.empty());
+        PartitionSelector last = new PartitionSelector.Below(Optional.empty());
         assertThat(ask(NODE_A, new FindPartition(1, LARGE.id(), last)))
                 .isEqualTo(new PartitionFound(1, Optional.empty(), false));
         assertThat(ask(NODE_A, new FindPartition(2, new TableId(9), last)))
@@ -248,7 +256,7 @@ class MemDsFeedTest {
         pass(MemDsFeed.INTERVAL_NANOS);
         settle();
         assertThat(ask(NODE_A, new FindTable(8, ACCOUNT, "orders")))
-                .isEqualTo(new TableFound(8, Optional.of(table.outline()), true));
+                .isEqualTo(new TableFound(8, Optional.of(table.header()), true));
         assertThat(node(NODE_A).find(ACCOUNT, "orders")).contains(table);
     }
 
@@ -279,7 +287,8 @@ class MemDsFeedTest {
 
         node(NODE_B).receive(routes(route(101_500, NODE_C, 4)), nowNanos);
         node(NODE_C).receive(routes(route(200_007, NODE_B, 5)), nowNanos);
-        Spot spot = new Spot.At(LARGE.partitions().get(1_500).range().from());
+        PartitionSelector spot =
+                new PartitionSelector.At(LARGE.partitions().get(1_500).range().from());
         compare();
         assertThat(node(NODE_A).find(LARGE.id(), spot).orElseThrow().leader()).contains(NODE_C);
         assertThat(nodes.values()).extracting(MemDs::digest).containsOnly(node(NODE_A).digest());
@@ -308,6 +317,6 @@ class MemDsFeedTest {
             deliver(answers);
         }
 
-        assertThat(feed.isTold(table.id())).isTrue();
+        assertThat(feed.isConfirmed(table.id())).isTrue();
     }
 }

@@ -24,10 +24,10 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Compatibility;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MembershipMessage.ChangeMembers;
-import dev.stator.protocol.messages.MembershipMessage.TellRemoved;
+import dev.stator.protocol.messages.MembershipMessage.NotifyRemoved;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.Message.PartitionCall;
-import dev.stator.protocol.messages.SplitMessage.FindingsTold;
+import dev.stator.protocol.messages.SplitMessage.FindingsReported;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.partitions.SplitFinding;
@@ -107,7 +107,7 @@ class LevelsTest {
                 new Envelope(
                         Address.storage(NODE_B),
                         Address.admin(NODE_B),
-                        new FindingsTold(List.of(large))));
+                        new FindingsReported(List.of(large))));
         world.run(1_000);
         world.host(NODE_D)
                 .held
@@ -119,7 +119,7 @@ class LevelsTest {
         world.run(50_000);
 
         assertThat(said()).allMatch(message -> Compatibility.levelOf(message) <= level);
-        assertThat(said().stream().anyMatch(TellRemoved.class::isInstance)).isEqualTo(level >= 3);
+        assertThat(said().stream().anyMatch(NotifyRemoved.class::isInstance)).isEqualTo(level >= 3);
         assertThat(said().stream().anyMatch(LevelsTest::namesLogReplica)).isEqualTo(level >= 4);
         assertThat(said().stream().anyMatch(SplitPartition.class::isInstance))
                 .isEqualTo(level >= 6);
@@ -133,7 +133,7 @@ class LevelsTest {
     @Test
     void eventsAreStoredOnlyOnceTheLevelHasThem() {
         begin(FeatureLevel.FIRST);
-        world.ask(new AdminRequest.NoteEvent("an outage"));
+        world.ask(new AdminRequest.RecordEvent("an outage"));
         world.run(3_000);
         assertThat(world.ask(new ForwardedRead(new ListEvents())).toString())
                 .doesNotContain("an outage");

@@ -21,11 +21,11 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
-import dev.stator.protocol.messages.HealingMessage.NeedTold;
 import dev.stator.protocol.messages.Message.PartitionAnswer;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
+import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -83,7 +83,7 @@ class NodeRemovalTest {
         world.lackRecords = List.of();
         world.isLost =
                 envelope ->
-                        envelope.message() instanceof NeedTold
+                        envelope.message() instanceof NeedReported
                                 && envelope.from().node().equals(NODE_B);
         assertThat(removal()).contains("'delta' has stream records that node");
         world.isLost = _ -> false;

@@ -2,7 +2,7 @@ package dev.stator.controlplane.autoadmin.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.controlplane.autoadmin.reports.Headroom;
+import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeUsage;
 import dev.stator.replication.NodeId;
@@ -39,7 +39,8 @@ class PlacementTest {
 
     /** The members of twelve groups in zone a; each has one in both other zones. */
     private List<Long> chosen() {
-        Placement placement = Placement.among(NODES, away::contains, new Headroom(usages, true));
+        Placement placement =
+                Placement.among(NODES, away::contains, new FreeCapacity(usages, true));
         List<Long> chosen = new ArrayList<>();
         for (int turn = 12; turn < 24; turn++) {
             List<Long> members =
@@ -63,7 +64,7 @@ class PlacementTest {
         for (int count = 3; count <= 18; count += 3) {
             List<ClusterNode> nodes =
                     IntStream.range(0, count).mapToObj(i -> node(i, "zone-" + i % 3, "")).toList();
-            Placement placement = Placement.among(nodes, away::contains, Headroom.UNASKED);
+            Placement placement = Placement.among(nodes, away::contains, FreeCapacity.NOT_POLLED);
             assertThat(
                             IntStream.range(0, count)
                                     .mapToObj(turn -> placement.members(turn).getFirst()))

@@ -136,22 +136,22 @@ class EndedGroupsTest {
             living.add(new GroupId(group));
         }
         EndedGroups groups = new EndedGroups();
-        groups.settled(5_000);
-        Runnable proved = groups.beginProof();
-        assertThat(groups.nextSlice(living)).isEqualTo(GroupRanges.NONE);
-        groups.settled(6_000);
+        groups.taskFinished(5_000);
+        Runnable proved = groups.beginReadIndex();
+        assertThat(groups.nextPage(living)).isEqualTo(GroupRanges.NONE);
+        groups.taskFinished(6_000);
         proved.run();
 
         GroupRanges told = GroupRanges.NONE;
         for (int i = 0; i < 3; i++) {
-            List<Range> slice = groups.nextSlice(living).ranges();
-            assertThat(slice).hasSizeLessThanOrEqualTo(EndedGroups.SLICE_GROUPS);
+            List<Range> slice = groups.nextPage(living).ranges();
+            assertThat(slice).hasSizeLessThanOrEqualTo(EndedGroups.PAGE_GROUPS);
             told = told.with(slice);
         }
         assertThat(told.ranges())
                 .hasSize(2_499)
                 .allMatch(range -> range.first() == range.last() && range.first() % 2 == 0);
-        assertThat(groups.nextSlice(living).ranges()).startsWith(new Range(2, 2));
+        assertThat(groups.nextPage(living).ranges()).startsWith(new Range(2, 2));
     }
 
     @Test

@@ -2,13 +2,13 @@ package dev.stator.controlplane.autoadmin.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.controlplane.autoadmin.records.EarlierEpoch.Seen;
+import dev.stator.controlplane.autoadmin.records.EarlierEpoch.LastSeen;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.archive.ArchivedMoments.Loss;
+import dev.stator.protocol.archive.RestorableSpans.Loss;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeSet;
@@ -37,11 +37,11 @@ class EpochRecordTest {
                         7,
                         8,
                         true,
-                        new Seen("there", 9, 10, 11),
+                        new LastSeen("there", 9, 10, 11),
                         new EarlierEpoch.Damage(
                                 "gone", List.of(new TableId(12)), List.of(new TableId(13))));
         EpochRecord record =
-                plain.with(new Seen("here", 3, 4, 5), List.of(earlier))
+                plain.with(new LastSeen("here", 3, 4, 5), List.of(earlier))
                         .withLost(List.of(new Loss(new TableId(14), 15, 16, "bad")));
         Item item = EpochRecord.FORMAT.encode().apply(record, "write");
 

@@ -9,7 +9,7 @@ import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.messages.Described;
 import dev.stator.protocol.messages.RandomMessages;
@@ -90,7 +90,7 @@ class StoredFormatTest {
 
     @Test
     void everyKindHasAnExample() throws IOException {
-        for (Class<?> type : List.of(Backup.class, Transfer.class, Job.class)) {
+        for (Class<?> type : List.of(Backup.class, ImportExport.class, Job.class)) {
             for (String kind : kinds(type)) {
                 if ("add".equals(System.getProperty("stator.golden")) && !hasExample(type, kind)) {
                     addExample(type, kind);
@@ -105,7 +105,7 @@ class StoredFormatTest {
     /** Returns the records and constants of a type, and the parts that only some items have. */
     private static List<String> kinds(Class<?> type) {
         List<String> kinds = new ArrayList<>(Described.kinds(type));
-        if (type == Transfer.class) {
+        if (type == ImportExport.class) {
             kinds.add("tableKeyId=['a");
         }
         return kinds;
@@ -145,7 +145,7 @@ class StoredFormatTest {
     private static Object decode(Item item) {
         return switch (SystemItems.string(item, SystemItems.PARTITION_KEY)) {
             case "backup" -> BackupRecords.decode(item);
-            case "transfer" -> TransferRecords.FORMAT.decode(item);
+            case "transfer" -> ImportExportRecords.FORMAT.decode(item);
             default -> {
                 JobList list = JobList.format(() -> FeatureLevel.HIGHEST).decode().apply(item);
                 yield list.attempts().isEmpty() ? list.jobs().getFirst() : list;
@@ -158,8 +158,8 @@ class StoredFormatTest {
                 switch (value) {
                     case Backup backup ->
                             BackupRecords.FORMAT.encode(backup, version, level, "write");
-                    case Transfer transfer ->
-                            TransferRecords.FORMAT.encode(transfer, version, level, "write");
+                    case ImportExport transfer ->
+                            ImportExportRecords.FORMAT.encode(transfer, version, level, "write");
                     case JobList list -> JobList.format(() -> level).encode().apply(list, "write");
                     default ->
                             JobList.format(() -> level)

@@ -10,9 +10,9 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import dev.stator.protocol.streams.StreamBounds;
-import dev.stator.protocol.streams.StreamShardLine;
-import dev.stator.protocol.streams.StreamShardLine.Opening;
 import dev.stator.protocol.streams.StreamShardName;
+import dev.stator.protocol.streams.StreamShardSequence;
+import dev.stator.protocol.streams.StreamShardSequence.Opening;
 import dev.stator.protocol.tables.SampleTables;
 import dev.stator.replication.GroupId;
 import java.util.List;
@@ -42,7 +42,7 @@ class StreamRecordTest {
 
     private static StreamRecord ended(StreamRecord stream, long lowerSinceLsn) {
         return stream.disabled()
-                .settled(
+                .confirmed(
                         List.of(
                                 new StreamBounds("1", lowerSinceLsn, 20),
                                 new StreamBounds("1", 4, 30)),
@@ -58,7 +58,7 @@ class StreamRecordTest {
 
     @Test
     void aShardThatIsFirstHeardOfWithTheEndOfItsStreamIsOneOfItsOwn() {
-        StreamShardLine line = ended(STREAM, 9).bounds().getFirst();
+        StreamShardSequence line = ended(STREAM, 9).bounds().getFirst();
         assertThat(line.openings()).containsExactly(new Opening(3, 100), new Opening(9, 500));
         assertThat(line.untilLsn()).isEqualTo(20);
     }
@@ -69,7 +69,7 @@ class StreamRecordTest {
         StreamBounds ofAnother = new StreamBounds("0", 9, 10);
 
         assertThat(ended.with(Map.of(LOWER, open(3)), TABLE, 600)).isEqualTo(ended);
-        assertThat(ended.settled(List.of(open(3), open(4)), 600)).isEqualTo(ended);
+        assertThat(ended.confirmed(List.of(open(3), open(4)), 600)).isEqualTo(ended);
         assertThat(STREAM.with(Map.of(LOWER, ofAnother), TABLE, 600)).isEqualTo(STREAM);
         assertThat(STREAM.with(Map.of(LOWER, open(3)), TABLE, 600)).isEqualTo(STREAM);
     }
@@ -97,11 +97,11 @@ class StreamRecordTest {
 
     @Test
     void aSplitAddsNoShardToAStreamThatHasEnded() {
-        List<StreamShardLine> before = ended(STREAM, 9).bounds();
+        List<StreamShardSequence> before = ended(STREAM, 9).bounds();
         StreamRecord split = ended(STREAM, 9).split(0, LOWER, 25, 600);
 
         assertThat(split.bounds())
-                .containsExactly(before.get(0), StreamShardLine.NONE, before.get(1));
+                .containsExactly(before.get(0), StreamShardSequence.NONE, before.get(1));
         assertThat(StreamItems.decodeBounds(100, stored(split))).isEqualTo(split.bounds());
     }
 

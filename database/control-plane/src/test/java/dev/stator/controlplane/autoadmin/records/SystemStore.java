@@ -11,7 +11,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
@@ -76,23 +76,23 @@ public final class SystemStore {
     /** Returns the tables in the order of their names. */
     public List<TableRecord> tables() {
         return stored().live().stream()
-                .map(StoredTables.Stored::record)
+                .map(StoredTables.StoredTable::record)
                 .sorted(Comparator.comparing(record -> record.table().name()))
                 .toList();
     }
 
     /** Returns the deleted tables whose streams are kept. */
     public List<TableRecord> dropped() {
-        return stored().dropped().stream().map(StoredTables.Stored::record).toList();
+        return stored().dropped().stream().map(StoredTables.StoredTable::record).toList();
     }
 
     public List<Backup> backups() {
         return in(BackupRecords.RANGE).stream().map(BackupRecords::decode).toList();
     }
 
-    public List<Transfer> transfers() {
-        return in(TransferRecords.FORMAT.range()).stream()
-                .map(TransferRecords.FORMAT::decode)
+    public List<ImportExport> transfers() {
+        return in(ImportExportRecords.FORMAT.range()).stream()
+                .map(ImportExportRecords.FORMAT::decode)
                 .toList();
     }
 

@@ -20,15 +20,15 @@ import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.importexport.Transfer;
+import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.protocol.messages.RandomMessages;
-import dev.stator.protocol.scheduling.Agenda;
+import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.protocol.streams.StreamBounds;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ class TableRecordsTest {
 
     /** The records of one auto-admin, whose calls are served when the test says so. */
     private final class Admin {
-        final Agenda agenda = new Agenda();
+        final TaskQueue agenda = new TaskQueue();
         final List<PartitionCall> calls = new ArrayList<>();
         final List<PartitionRequest.Write> written = new ArrayList<>();
         final List<Commit> commits = new ArrayList<>();
@@ -184,10 +184,11 @@ class TableRecordsTest {
         return record -> {
             PlacementKey at = record.table().partitions().get(position).range().from().next();
             StreamRecord stream = record.streams().getFirst();
-            List<StreamShardLine> lines = new ArrayList<>(stream.bounds());
+            List<StreamShardSequence> lines = new ArrayList<>(stream.bounds());
             lines.add(
                     position + 1,
-                    StreamShardLine.first(new StreamBounds("1", group, StreamBounds.OPEN), 3_000));
+                    StreamShardSequence.first(
+                            new StreamBounds("1", group, StreamBounds.OPEN), 3_000));
             return record.withParts(split(record.table(), position, at, group), List.of())
                     .withStreams(List.of(stream.with(lines)));
         };
@@ -259,27 +260,27 @@ class TableRecordsTest {
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevel.FORMAT_VERSIONS - 1, FeatureLevel.FORMAT_VERSIONS})
     void aTransferHasTheFormatOfItsLevelAndNeverChangesAfterItsEnd(int level) {
-        Transfer any = (Transfer) new RandomMessages(1, "").value(Transfer.class);
-        Transfer running = any.with(Transfer.Outcome.inProgress(Transfer.Counts.NONE));
-        Transfer ended =
+        ImportExport any = (ImportExport) new RandomMessages(1, "").value(ImportExport.class);
+        ImportExport running = any.with(ImportExport.Outcome.inProgress(ImportExport.Counts.NONE));
+        ImportExport ended =
                 any.with(
-                        new Transfer.Outcome(
-                                Transfer.Status.COMPLETED,
+                        new ImportExport.Outcome(
+                                ImportExport.Status.COMPLETED,
                                 1,
-                                Transfer.Counts.NONE,
+                                ImportExport.Counts.NONE,
                                 Optional.empty()));
         Admin admin = new Admin().loaded();
-        TransferRecords transfers = admin.records.transfers();
+        ImportExportRecords transfers = admin.records.importExports();
         admin.records.raise(ClusterLevel.FIRST.raisedTo(level, 1), _ -> {});
         admin.finish();
 
-        for (Transfer transfer : List.of(running, ended)) {
+        for (ImportExport transfer : List.of(running, ended)) {
             transfers.put(transfer, _ -> {});
             admin.finish();
             assertThat(transfers.unfinished()).hasSize(transfer.hasEnded() ? 0 : 1);
         }
 
-        Item item = store.in(TransferRecords.FORMAT.range()).getFirst();
+        Item item = store.in(ImportExportRecords.FORMAT.range()).getFirst();
         assertThat(item.get(StoredFormat.FORMAT_VERSION) != null)
                 .isEqualTo(level == FeatureLevel.FORMAT_VERSIONS);
         assertThat(SystemItems.number(item, SystemItems.RECORD_VERSION)).isEqualTo(2);
@@ -412,7 +413,7 @@ class TableRecordsTest {
         Admin admin = withTable(4);
         TableRecord before = admin.record();
         admin.begin(splitting(1, 900));
-        admin.records.doubt(true);
+        admin.records.setInDoubt(true);
 
         admin.answer(admin.calls.removeFirst(), new PartitionResponse.NotLeader(Optional.empty()));
         admin.finish();

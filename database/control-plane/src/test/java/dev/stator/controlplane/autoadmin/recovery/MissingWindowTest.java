@@ -15,7 +15,7 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.importexport.BucketPath;
 import dev.stator.protocol.importexport.ExportFilter;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +61,7 @@ class MissingWindowTest {
 
     private TableDescriptor withRecovery(String name) {
         world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, name, 1));
-        return world.store.table(ACCOUNT, name).orElseThrow().table().outline();
+        return world.store.table(ACCOUNT, name).orElseThrow().table().header();
     }
 
     private AdminResponse restore(TableDescriptor source) {
@@ -73,16 +73,17 @@ class MissingWindowTest {
     }
 
     private AdminResponse export(TableDescriptor source) {
-        TransferSpec spec =
-                new TransferSpec.Export(
+        ImportExportSpec spec =
+                new ImportExportSpec.Export(
                         PATH,
-                        TransferSpec.Format.ION,
+                        ImportExportSpec.Format.ION,
                         false,
                         Optional.empty(),
                         Optional.empty(),
-                        TransferSpec.Sse.NONE,
+                        ImportExportSpec.Sse.NONE,
                         ExportFilter.NONE);
-        return world.ask(new AdminRequest.StartTransfer(source, "local", Optional.empty(), spec));
+        return world.ask(
+                new AdminRequest.StartImportExport(source, "local", Optional.empty(), spec));
     }
 
     private static void assertLacksFullCopy(AdminResponse response) {
@@ -97,7 +98,7 @@ class MissingWindowTest {
         TableDescriptor table = withRecovery(NEWER);
 
         assertThat(restore(table)).isInstanceOf(AdminResponse.Table.class);
-        assertThat(export(table)).isInstanceOf(AdminResponse.Transfers.class);
+        assertThat(export(table)).isInstanceOf(AdminResponse.ImportExports.class);
     }
 
     @ParameterizedTest

@@ -53,11 +53,11 @@ class RestorableTimesTest {
 
     @Test
     void theLatestRestoreTakesThePresentUnlessThatIsInAGapOrTheClockIsBehind() {
-        assertThat(RestorableTimes.of(window(0, 20_999), 0).presentOrLatest(30)).isEqualTo(30);
-        assertThat(RestorableTimes.of(window(0, 20_999), 0).presentOrLatest(15)).isEqualTo(20);
+        assertThat(RestorableTimes.of(window(0, 20_999), 0).nowOrLatest(30)).isEqualTo(30);
+        assertThat(RestorableTimes.of(window(0, 20_999), 0).nowOrLatest(15)).isEqualTo(20);
         assertThat(
                         RestorableTimes.of(window(0, 20_999, new Gap(21_000, Gap.OPEN)), 0)
-                                .presentOrLatest(30))
+                                .nowOrLatest(30))
                 .isEqualTo(20);
     }
 

@@ -20,9 +20,9 @@ class HeatHistoryTest {
 
     /** Samples at that second, with the same reads in each of the groups from..to. */
     private void sample(long second, long reads, long from, long to) {
-        Findings findings = new Findings();
+        SplitFindings findings = new SplitFindings();
         for (long group = from; group <= to; group++) {
-            findings.take(
+            findings.add(
                     NODE,
                     new SplitFinding(
                             new GroupId(group), reads, 1, SplitVerdict.CALM, Optional.empty()),
@@ -51,7 +51,7 @@ class HeatHistoryTest {
     void oldStepsLeaveTheFineRingAndStayInTheCoarseOne() {
         sample(10, 500);
         sample(1_000, 2);
-        HeatHistory.Window fine = history.window(QUARTER_HOUR);
+        HeatHistory.HeatWindow fine = history.window(QUARTER_HOUR);
         assertThat(fine.reads(GROUP)).hasSize(HeatHistory.STEPS).endsWith(2).doesNotContain(500);
         assertThat(fine.fromNanos()).isEqualTo(TimeUnit.SECONDS.toNanos(100));
         assertThat(history.window(DAY).reads(GROUP)).containsExactly(500, 2);

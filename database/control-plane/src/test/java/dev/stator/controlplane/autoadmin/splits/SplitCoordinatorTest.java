@@ -18,7 +18,7 @@ import dev.stator.protocol.admin.AdminRequest.UpdateTable;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
-import dev.stator.protocol.messages.SplitMessage.FindingsTold;
+import dev.stator.protocol.messages.SplitMessage.FindingsReported;
 import dev.stator.protocol.messages.SplitMessage.SplitDecided;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
@@ -43,7 +43,7 @@ class SplitCoordinatorTest {
         PlacementKey key = PlacementKey.atHash(1L << 60);
         SplitFinding large =
                 new SplitFinding(parent, 0, 0, SplitVerdict.SPLIT_FOR_SIZE, Optional.of(key));
-        tell(new FindingsTold(List.of(large)));
+        tell(new FindingsReported(List.of(large)));
         world.run(1_000);
 
         PlannedSplit split = record().splits().getFirst();
@@ -74,7 +74,7 @@ class SplitCoordinatorTest {
     private boolean splitsFirstPartition(SplitVerdict verdict, long hash) {
         GroupId parent = new GroupId(record().table().partitions().getFirst().groupId());
         tell(
-                new FindingsTold(
+                new FindingsReported(
                         List.of(
                                 new SplitFinding(
                                         parent,
@@ -160,6 +160,6 @@ class SplitCoordinatorTest {
         world.run(1_000);
 
         assertThat(record().streams()).hasSize(1);
-        assertThat(record().isStreamSettled()).isFalse();
+        assertThat(record().isStreamConfirmed()).isFalse();
     }
 }

@@ -16,7 +16,7 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableSettings;
 import dev.stator.protocol.admin.AdminRequest.CreateTable;
 import dev.stator.protocol.streams.StreamBounds;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +39,7 @@ class StreamRetentionTest {
                             new TableSettings.Stream(false, StreamViewType.NEW_IMAGE, label),
                             1,
                             millis,
-                            List.of(StreamShardLine.first(new StreamBounds(label, 1, 2), 1)),
+                            List.of(StreamShardSequence.first(new StreamBounds(label, 1, 2), 1)),
                             StreamResource.NONE));
         }
         world.store.drop(

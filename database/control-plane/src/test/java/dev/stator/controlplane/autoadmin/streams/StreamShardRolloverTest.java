@@ -25,9 +25,9 @@ import dev.stator.protocol.streams.StreamDescriptor;
 import dev.stator.protocol.streams.StreamName;
 import dev.stator.protocol.streams.StreamShard;
 import dev.stator.protocol.streams.StreamShardChoice;
-import dev.stator.protocol.streams.StreamShardLine;
-import dev.stator.protocol.streams.StreamShardLine.Opening;
 import dev.stator.protocol.streams.StreamShardName;
+import dev.stator.protocol.streams.StreamShardSequence;
+import dev.stator.protocol.streams.StreamShardSequence.Opening;
 import dev.stator.protocol.tables.TableChange;
 import dev.stator.replication.GroupId;
 import java.util.List;
@@ -78,7 +78,7 @@ class StreamShardRolloverTest {
             PartitionDescriptor partition = stream.table().partitions().get(i);
             List<Long> ends =
                     world.partitions.ends.getOrDefault(new GroupId(partition.groupId()), List.of());
-            StreamShardLine line = stream.bounds().get(i);
+            StreamShardSequence line = stream.bounds().get(i);
             assertThat(line.openings().stream().skip(1).map(Opening::sinceLsn))
                     .containsExactlyElementsOf(ends);
             assertThat(line.openings()).extracting(Opening::atMillis).isSorted();
@@ -97,7 +97,7 @@ class StreamShardRolloverTest {
 
         StreamDescriptor stream = described(world);
         assertThat(stream.shards()).hasSize(2 * partitions);
-        for (StreamShardLine line : stream.bounds()) {
+        for (StreamShardSequence line : stream.bounds()) {
             assertThat(line.isOpen()).isTrue();
             assertThat(line.openings()).hasSize(2);
         }
@@ -295,12 +295,12 @@ class StreamShardRolloverTest {
 
     @Test
     void whatWasForgottenIsStillTheParent() {
-        StreamShardLine line =
-                new StreamShardLine(
+        StreamShardSequence line =
+                new StreamShardSequence(
                         Optional.empty(),
                         List.of(new Opening(5, 100), new Opening(9, 200), new Opening(12, 300)),
                         20);
-        StreamShardLine left = line.withoutEnded(7, 250);
+        StreamShardSequence left = line.withoutEnded(7, 250);
 
         assertThat(left.openings()).containsExactly(new Opening(9, 200), new Opening(12, 300));
         assertThat(left.origin()).contains(new StreamShardName(100, 7));

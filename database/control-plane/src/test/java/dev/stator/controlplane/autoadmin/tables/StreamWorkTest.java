@@ -28,7 +28,7 @@ import dev.stator.protocol.messages.IndexMessage.TableDefined;
 import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.protocol.streams.StreamDescriptor;
 import dev.stator.protocol.streams.StreamName;
-import dev.stator.protocol.streams.StreamShardLine;
+import dev.stator.protocol.streams.StreamShardSequence;
 import dev.stator.protocol.tables.TableChange;
 import dev.stator.replication.GroupId;
 import java.util.List;
@@ -49,7 +49,7 @@ class StreamWorkTest {
     private static final int FORGOTTEN_MILLIS = RETENTION_MILLIS + 70_000;
 
     private static final int LEADERLESS_MILLIS =
-            (int) TimeUnit.NANOSECONDS.toMillis(DeletionWork.LEADERLESS_NANOS);
+            (int) TimeUnit.NANOSECONDS.toMillis(DeletionWorkflow.LEADERLESS_NANOS);
 
     private final SmallWorld world = new SmallWorld(1, RETENTION_MILLIS);
 
@@ -133,7 +133,7 @@ class StreamWorkTest {
         StreamDescriptor stream = described(new StreamName(TABLE, LABEL));
         assertThat(stream.stream().enabled()).isTrue();
         assertThat(stream.shards()).hasSameSizeAs(record().table().partitions());
-        assertThat(stream.bounds()).allMatch(StreamShardLine::isOpen);
+        assertThat(stream.bounds()).allMatch(StreamShardSequence::isOpen);
         assertThat(stream.createdAtMillis()).isBetween(SmallWorld.WALL_MILLIS, world.wallMillis());
         world.run(LONG_ENOUGH_MILLIS);
         world.checkSettled();
@@ -179,7 +179,7 @@ class StreamWorkTest {
         world.run(500);
 
         assertThat(late).isNotEmpty();
-        assertThat(record().isStreamSettled()).isFalse();
+        assertThat(record().isStreamConfirmed()).isFalse();
     }
 
     @Test
@@ -200,7 +200,7 @@ class StreamWorkTest {
         done(enable());
         assertThat(names()).hasSize(2);
         assertThat(described(new StreamName(TABLE, LABEL)).bounds()).isEqualTo(first.bounds());
-        assertThat(described(names().getFirst()).bounds()).allMatch(StreamShardLine::isOpen);
+        assertThat(described(names().getFirst()).bounds()).allMatch(StreamShardSequence::isOpen);
         world.checkSettled();
     }
 
@@ -248,7 +248,7 @@ class StreamWorkTest {
 
         StreamDescriptor dropped = described(new StreamName(TABLE, LABEL));
         assertThat(dropped.stream().enabled()).isFalse();
-        assertThat(dropped.bounds()).isNotEmpty().noneMatch(StreamShardLine::isOpen);
+        assertThat(dropped.bounds()).isNotEmpty().noneMatch(StreamShardSequence::isOpen);
         assertThat(names())
                 .containsExactly(new StreamName(TABLE, LATER), new StreamName(TABLE, LABEL));
 
@@ -267,7 +267,7 @@ class StreamWorkTest {
         world.knowsIndexes = false;
         int before = world.transmitted.size();
         long asked = world.nowMillis;
-        world.whenDropping = () -> assertThat(record().isStreamSettled()).isTrue();
+        world.whenDropping = () -> assertThat(record().isStreamConfirmed()).isTrue();
         world.begin(new DeleteTable(ACCOUNT, TABLE));
         runUntil(() ->
                 world.transmitted.subList(before, world.transmitted.size()).stream()
@@ -294,14 +294,14 @@ class StreamWorkTest {
         StreamDescriptor dropped = described(new StreamName(TABLE, LABEL));
         assertThat(dropped.bounds())
                 .hasSameSizeAs(before.bounds())
-                .noneMatch(StreamShardLine::isOpen);
+                .noneMatch(StreamShardSequence::isOpen);
         assertThat(dropped.bounds().get(1))
                 .isEqualTo(
-                        new StreamShardLine(
+                        new StreamShardSequence(
                                 Optional.empty(),
                                 before.bounds().get(1).openings(),
-                                StreamBounds.UNTOLD));
-        assertThat(dropped.bounds().get(0).untilLsn()).isLessThan(StreamBounds.UNTOLD);
+                                StreamBounds.UNKNOWN_END));
+        assertThat(dropped.bounds().get(0).untilLsn()).isLessThan(StreamBounds.UNKNOWN_END);
     }
 
     /** Otherwise the records on the nodes that are away would be lost. */
@@ -314,12 +314,12 @@ class StreamWorkTest {
         world.crash(NODE_B);
         world.crash(NODE_C);
         world.run(2 * LEADERLESS_MILLIS);
-        assertThat(record().isStreamSettled()).isFalse();
+        assertThat(record().isStreamConfirmed()).isFalse();
         world.restart(NODE_B);
         world.knowsIndexes = true;
         runUntil(() -> world.store.table(ACCOUNT, TABLE).isEmpty());
         assertThat(described(new StreamName(TABLE, LABEL)).bounds())
-                .allMatch(bounds -> bounds.untilLsn() < StreamBounds.UNTOLD);
+                .allMatch(bounds -> bounds.untilLsn() < StreamBounds.UNKNOWN_END);
     }
 
     private static GroupId group(StreamDescriptor stream, int partition) {
@@ -436,7 +436,7 @@ class StreamWorkTest {
             for (TableRecord dropped : disturbed.store.dropped()) {
                 assertThat(dropped.streams())
                         .as("leader changed at message %s", step)
-                        .allMatch(stream -> stream.isSettled() && !stream.settings().enabled());
+                        .allMatch(stream -> stream.isConfirmed() && !stream.settings().enabled());
             }
         }
     }

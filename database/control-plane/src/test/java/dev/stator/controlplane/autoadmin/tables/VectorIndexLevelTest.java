@@ -13,7 +13,7 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.importexport.BucketPath;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.messages.AdminMessage;
 import dev.stator.protocol.messages.Compatibility;
 import dev.stator.protocol.tables.SampleTables;
@@ -51,14 +51,14 @@ class VectorIndexLevelTest {
             assertThat(Compatibility.answerOfOlder(request)).isEqualTo(refusal);
         }
         var spec =
-                new TransferSpec.Import(
+                new ImportExportSpec.Import(
                         new BucketPath("bucket", Optional.empty(), Optional.empty()),
-                        TransferSpec.Format.ION,
-                        TransferSpec.Compression.NONE,
+                        ImportExportSpec.Format.ION,
+                        ImportExportSpec.Compression.NONE,
                         Optional.empty(),
                         List.of(),
                         Optional.empty());
-        var imported = new AdminRequest.StartTransfer(indexed, "local", Optional.empty(), spec);
+        var imported = new AdminRequest.StartImportExport(indexed, "local", Optional.empty(), spec);
         assertThat(Compatibility.isHeldBack(new AdminMessage.AdminCall(1, imported), 10, 9))
                 .isTrue();
         assertThat(Compatibility.answerOfOlder(imported)).isEqualTo(refusal);

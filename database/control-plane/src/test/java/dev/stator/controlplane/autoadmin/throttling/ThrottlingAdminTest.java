@@ -222,7 +222,8 @@ class ThrottlingAdminTest {
                 .contains(
                         "MaxWriteRequestUnits for OnDemandThroughput for table exceeds TableMaxWriteCapacityUnits");
         TableChange warmth =
-                new TableChange.Warmth(new ProvisionedThroughput(0, 4_001), new LinkedHashMap<>());
+                new TableChange.WarmCapacity(
+                        new ProvisionedThroughput(0, 4_001), new LinkedHashMap<>());
         assertThat(limitExceeded(update("orders", warmth)))
                 .contains("WriteUnitsPerSecond for WarmThroughput for table");
     }
@@ -280,25 +281,25 @@ class ThrottlingAdminTest {
                         false,
                         List.of(new Value(Parameter.TABLE_READ_UNITS, 5)));
         ThrottlingSetting set =
-                SettingRules.apply(
-                        SettingRules.apply(ThrottlingSetting.DEFAULT, common),
+                ThrottlingSettingRules.apply(
+                        ThrottlingSettingRules.apply(ThrottlingSetting.DEFAULT, common),
                         ofAccount(ACCOUNT, false, new Value(Parameter.TABLE_WRITE_UNITS, 6)));
         assertThat(set.quotasOf(ACCOUNT).table()).isEqualTo(new ProvisionedThroughput(5, 6));
 
         ThrottlingSetting reset =
-                SettingRules.apply(
+                ThrottlingSettingRules.apply(
                         set,
                         new ThrottlingChange(Optional.empty(), Optional.empty(), true, List.of()));
         assertThat(reset.mode()).isEmpty();
         assertThat(reset.quotasOf(ACCOUNT)).isEqualTo(set.quotasOf(ACCOUNT));
-        assertThat(SettingRules.apply(reset, ofAccount(ACCOUNT, true)).quotasOf(ACCOUNT))
+        assertThat(ThrottlingSettingRules.apply(reset, ofAccount(ACCOUNT, true)).quotasOf(ACCOUNT))
                 .isEqualTo(Quotas.DEFAULT);
     }
 
     @Test
     void changesBeyondTheBoundsAreRefused() {
         Map<String, Quotas> accounts = new TreeMap<>();
-        for (int i = 0; i < SettingRules.ACCOUNTS_MAX; i++) {
+        for (int i = 0; i < ThrottlingSettingRules.ACCOUNTS_MAX; i++) {
             accounts.put("account " + i, Quotas.DEFAULT);
         }
         ThrottlingSetting full =
@@ -312,19 +313,19 @@ class ThrottlingAdminTest {
                         new TreeMap<>(accounts));
 
         assertThatThrownBy(() ->
-                        SettingRules.apply(
+                        ThrottlingSettingRules.apply(
                                 full,
                                 ofAccount(
                                         ACCOUNT, false, new Value(Parameter.TABLE_READ_UNITS, 1))))
                 .hasMessageContaining("At most 1000 accounts");
         assertThatThrownBy(() ->
-                        SettingRules.apply(
+                        ThrottlingSettingRules.apply(
                                 full,
                                 ofAccount(
                                         ACCOUNT, false, new Value(Parameter.TABLE_READ_UNITS, 0))))
                 .hasMessageContaining("TableReadUnits must be between 1 and 1000000000, not 0");
         assertThatThrownBy(() ->
-                        SettingRules.apply(
+                        ThrottlingSettingRules.apply(
                                 full,
                                 ofAccount(ACCOUNT, false, new Value(Parameter.BURST_SECONDS, 1))))
                 .hasMessageContaining("only quotas of its own");

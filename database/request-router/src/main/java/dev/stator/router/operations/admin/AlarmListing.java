@@ -1,11 +1,11 @@
 package dev.stator.router.operations.admin;
 
-import dev.stator.model.admin.WatchCall;
-import dev.stator.model.admin.WatchCall.AskedNode;
+import dev.stator.model.admin.MonitorCall;
+import dev.stator.model.admin.MonitorCall.AskedNode;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.alarms.Alarm;
-import dev.stator.protocol.availability.Answer;
+import dev.stator.protocol.availability.QueryOutcome;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.NodeAnswer;
 import java.util.ArrayList;
@@ -27,8 +27,8 @@ public final class AlarmListing {
 
     /** An alarm as the first of its nodes has raised it. */
     private record Raised(Alarm alarm, List<String> nodes) {
-        WatchCall.Alarm listed() {
-            return new WatchCall.Alarm(
+        MonitorCall.Alarm listed() {
+            return new MonitorCall.Alarm(
                     alarm.name(),
                     alarm.severity().name(),
                     alarm.subject(),
@@ -43,15 +43,15 @@ public final class AlarmListing {
         }
     }
 
-    static void list(WatchCall.ListAlarms call, OperationContext context) {
+    static void list(MonitorCall.ListAlarms call, OperationContext context) {
         context.askEachNode(
-                new AdminRequest.ForwardedToWatch(call),
+                new AdminRequest.ForwardedToMonitor(call),
                 answers -> {
                     AlarmListing listing = new AlarmListing();
                     for (NodeAnswer answer : answers) {
                         if (answer.response().orElse(null)
                                 instanceof AdminResponse.Alarms(var node, var alarms)) {
-                            listing.add(node, Answer.ANSWERED, alarms);
+                            listing.add(node, QueryOutcome.ANSWERED, alarms);
                         } else {
                             listing.add(
                                     answer.node().name(),
@@ -66,7 +66,7 @@ public final class AlarmListing {
     /**
      * @param alarms those that fire, and those that have ended lately
      */
-    public void add(String node, Answer answer, List<Alarm> alarms) {
+    public void add(String node, QueryOutcome answer, List<Alarm> alarms) {
         nodes.add(new AskedNode(node, answer.name()));
         for (Alarm alarm : alarms) {
             List<?> cause =
@@ -85,9 +85,9 @@ public final class AlarmListing {
         }
     }
 
-    public WatchCall.Alarms toAnswer() {
+    public MonitorCall.Alarms toAnswer() {
         List<Raised> all = byCause.values().stream().flatMap(List::stream).toList();
-        return new WatchCall.Alarms(
+        return new MonitorCall.Alarms(
                 all.stream()
                         .filter(each -> each.alarm.fires())
                         .sorted(

@@ -92,9 +92,9 @@ public final class ArchiveOperations {
                 unlessEmpty(status.lastError()),
                 manifest.number(),
                 time(manifest.publishedMillis()),
-                manifest.layers(),
+                manifest.sortedRuns(),
                 manifest.storedBytes(),
-                status.wantedBases().size(),
+                status.wantedFullCopies().size(),
                 time(status.check().checkedMillis()));
     }
 

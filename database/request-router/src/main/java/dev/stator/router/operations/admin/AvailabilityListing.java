@@ -1,15 +1,15 @@
 package dev.stator.router.operations.admin;
 
-import dev.stator.model.admin.WatchCall;
-import dev.stator.model.admin.WatchCall.MeasuredSubject;
-import dev.stator.model.admin.WatchCall.Quality;
+import dev.stator.model.admin.MonitorCall;
+import dev.stator.model.admin.MonitorCall.MeasuredSubject;
+import dev.stator.model.admin.MonitorCall.Quality;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.availability.AvailabilityReport;
-import dev.stator.protocol.availability.Counts;
 import dev.stator.protocol.availability.HistoryQuery;
-import dev.stator.protocol.availability.Shares;
+import dev.stator.protocol.availability.OutageShares;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Tally;
-import dev.stator.protocol.availability.Times;
+import dev.stator.protocol.availability.TimeRanges;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,10 +24,10 @@ final class AvailabilityListing {
 
     private AvailabilityListing() {}
 
-    static WatchCall.Availability of(AvailabilityReport report, int subjectsMax) {
+    static MonitorCall.Availability of(AvailabilityReport report, int subjectsMax) {
         HistoryQuery query = report.query();
-        Times silent = report.silent();
-        Shares outage = report.outage();
+        TimeRanges silent = report.totalOutages();
+        OutageShares outage = report.outage();
         long outageMillis = outage.millisWithin(0, Long.MAX_VALUE);
         List<MeasuredSubject> subjects =
                 report.worstSubjects(subjectsMax).stream()
@@ -37,12 +37,13 @@ final class AvailabilityListing {
                                         each.getKey().name(),
                                         tallies(each.getValue())))
                         .toList();
-        return new WatchCall.Availability(
+        return new MonitorCall.Availability(
                 query.fromSecond(),
                 query.toSecond(),
                 query.stepSeconds(),
                 AvailabilityReport.OBJECTIVE,
-                Optional.of(report.cutBeforeSecond()).filter(cut -> cut > query.fromSecond()),
+                Optional.of(report.incompleteBeforeSecond())
+                        .filter(cut -> cut > query.fromSecond()),
                 tallies(report.total()),
                 seconds(report.measuredMillis()),
                 seconds(outageMillis),
@@ -59,16 +60,16 @@ final class AvailabilityListing {
                         .toList());
     }
 
-    private static List<WatchCall.Point> points(AvailabilityReport report, Shares silent) {
+    private static List<MonitorCall.Point> points(AvailabilityReport report, OutageShares silent) {
         HistoryQuery query = report.query();
-        Times partly = report.partlySilent();
-        List<WatchCall.Point> points = new ArrayList<>();
+        TimeRanges partly = report.partialOutages();
+        List<MonitorCall.Point> points = new ArrayList<>();
         for (int step = 0; step < query.points(); step++) {
             long second = query.fromSecond() + (long) step * query.stepSeconds();
             long fromMillis = TimeUnit.SECONDS.toMillis(second);
             long toMillis = TimeUnit.SECONDS.toMillis(second + query.stepSeconds());
             points.add(
-                    new WatchCall.Point(
+                    new MonitorCall.Point(
                             second,
                             tallies(report.point(step)),
                             seconds(silent.millisWithin(fromMillis, toMillis)),
@@ -77,9 +78,9 @@ final class AvailabilityListing {
         return points;
     }
 
-    private static WatchCall.MeasuredNode node(AvailabilityReport.Node node) {
-        List<WatchCall.Silence> silences =
-                node.silences().stream()
+    private static MonitorCall.MeasuredNode node(AvailabilityReport.Node node) {
+        List<MonitorCall.Silence> silences =
+                node.outages().stream()
                         .filter(each -> each.cause().isOutage())
                         .map(each ->
                                 silence(
@@ -87,25 +88,26 @@ final class AvailabilityListing {
                                         each.toMillis(),
                                         Optional.of(each.cause().name())))
                         .toList();
-        return new WatchCall.MeasuredNode(
-                new WatchCall.AskedNode(node.name(), node.answer().name()),
+        return new MonitorCall.MeasuredNode(
+                new MonitorCall.AskedNode(node.name(), node.answer().name()),
                 node.isRouter(),
                 node.isDamaged(),
                 tallies(node.total()),
-                seconds(node.outages().millis()),
+                seconds(node.downtime().millis()),
                 silences);
     }
 
-    private static WatchCall.Silence silence(
+    private static MonitorCall.Silence silence(
             long fromMillis, long toMillis, Optional<String> cause) {
-        return new WatchCall.Silence(seconds(fromMillis), seconds(toMillis), cause);
+        return new MonitorCall.Silence(seconds(fromMillis), seconds(toMillis), cause);
     }
 
-    private static WatchCall.Tallies tallies(Counts counts) {
-        return new WatchCall.Tallies(tally(counts.of(Access.READ)), tally(counts.of(Access.WRITE)));
+    private static MonitorCall.Tallies tallies(RequestCounts counts) {
+        return new MonitorCall.Tallies(
+                tally(counts.of(Access.READ)), tally(counts.of(Access.WRITE)));
     }
 
-    private static WatchCall.Tally tally(Tally tally) {
+    private static MonitorCall.Tally tally(Tally tally) {
         Optional<Quality> quality =
                 tally.requests() == 0
                         ? Optional.empty()
@@ -114,7 +116,7 @@ final class AvailabilityListing {
                                         tally.availability(),
                                         rounded(tally.percentileMillis(0.5)),
                                         rounded(tally.percentileMillis(0.99))));
-        return new WatchCall.Tally(tally.requests(), tally.failed(), tally.throttled(), quality);
+        return new MonitorCall.Tally(tally.requests(), tally.failed(), tally.throttled(), quality);
     }
 
     private static double rounded(double millis) {

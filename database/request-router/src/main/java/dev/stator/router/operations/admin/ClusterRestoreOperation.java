@@ -84,7 +84,7 @@ final class ClusterRestoreOperation {
 
     private static PlanSummary summary(ClusterRestore.Summary summary) {
         return new PlanSummary(
-                summary.old().place(),
+                summary.old().location(),
                 summary.old().cluster(),
                 HexFormat.of().toHexDigits(summary.old().epoch()),
                 Instant.ofEpochMilli(summary.atMillis()),

@@ -1,10 +1,10 @@
 package dev.stator.router.operations.admin;
 
-import dev.stator.model.admin.WatchCall;
-import dev.stator.model.admin.WatchCall.AskedNode;
+import dev.stator.model.admin.MonitorCall;
+import dev.stator.model.admin.MonitorCall.AskedNode;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.availability.Answer;
+import dev.stator.protocol.availability.QueryOutcome;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.NodeAnswer;
@@ -15,21 +15,21 @@ import java.util.Optional;
 final class DiagnosticsListing {
     private DiagnosticsListing() {}
 
-    static void describe(WatchCall.DescribeDiagnostics call, OperationContext context) {
+    static void describe(MonitorCall.DescribeDiagnostics call, OperationContext context) {
         String name = call.nodeName();
         CallMembers.bounded("NodeName", name, Subject.NAME_LENGTH_MAX);
         context.askEachNode(
-                new AdminRequest.ForwardedToWatch(call),
+                new AdminRequest.ForwardedToMonitor(call),
                 answers -> context.answer(new OperatorResponse<>(call, of(name, answers))));
     }
 
-    private static WatchCall.Diagnostics of(String name, List<NodeAnswer> answers) {
-        Answer missing = Answer.NO_ANSWER;
+    private static MonitorCall.Diagnostics of(String name, List<NodeAnswer> answers) {
+        QueryOutcome missing = QueryOutcome.NO_ANSWER;
         for (NodeAnswer answer : answers) {
             if (answer.response().orElse(null) instanceof AdminResponse.Diagnostics told
                     && told.node().equals(name)) {
-                return new WatchCall.Diagnostics(
-                        new AskedNode(name, Answer.ANSWERED.name()),
+                return new MonitorCall.Diagnostics(
+                        new AskedNode(name, QueryOutcome.ANSWERED.name()),
                         Optional.of(told.versions()),
                         Optional.of(told.settings()),
                         told.metrics());
@@ -38,7 +38,7 @@ final class DiagnosticsListing {
                 missing = WatchOperations.missing(answer);
             }
         }
-        return new WatchCall.Diagnostics(
+        return new MonitorCall.Diagnostics(
                 new AskedNode(name, missing.name()),
                 Optional.empty(),
                 Optional.empty(),

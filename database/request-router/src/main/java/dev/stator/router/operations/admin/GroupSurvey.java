@@ -148,7 +148,7 @@ final class GroupSurvey {
             return answer.response().isEmpty() ? ReplicaState.AWAY : ReplicaState.MISSING;
         }
         return switch (report.content()) {
-            case WHOLE -> ReplicaState.OK;
+            case INTACT -> ReplicaState.OK;
             case INCOMPLETE -> role == Member.Role.LOG ? ReplicaState.OK : ReplicaState.INCOMPLETE;
             case LACKS_RECORDS -> ReplicaState.LACKS_RECORDS;
             case DAMAGED -> ReplicaState.DAMAGED;

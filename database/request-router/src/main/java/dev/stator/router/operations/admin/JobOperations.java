@@ -3,7 +3,7 @@ package dev.stator.router.operations.admin;
 import dev.stator.model.admin.JobCall;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.FileProgress;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.router.operations.backups.RestoreOperations;
@@ -59,10 +59,14 @@ final class JobOperations {
             String source,
             String target,
             Optional<Instant> restoreTime) {
-        static Route of(Job.Subject subject) {
+        static Route of(Job.Definition subject) {
             return switch (subject) {
-                case Job.Transferring(var kind, String account, String table, String bucket) ->
-                        kind == TransferSpec.Kind.EXPORT
+                case Job.ImportingExporting(
+                                var kind,
+                                String account,
+                                String table,
+                                String bucket) ->
+                        kind == ImportExportSpec.Kind.EXPORT
                                 ? new Route(
                                         kind.name(),
                                         account,
@@ -87,7 +91,7 @@ final class JobOperations {
     }
 
     private static JobCall.Job listed(Job job) {
-        Route route = Route.of(job.subject());
+        Route route = Route.of(job.definition());
         long errors = job.progress().files().errors();
         boolean isAborted = job.state() == Job.State.FAILED || job.state() == Job.State.CANCELLED;
         return new JobCall.Job(

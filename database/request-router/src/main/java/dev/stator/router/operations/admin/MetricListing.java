@@ -1,16 +1,16 @@
 package dev.stator.router.operations.admin;
 
-import dev.stator.model.admin.WatchCall;
-import dev.stator.model.admin.WatchCall.AskedNode;
-import dev.stator.model.admin.WatchCall.Datapoint;
-import dev.stator.model.admin.WatchCall.MeteringNode;
-import dev.stator.model.admin.WatchCall.MetricData;
-import dev.stator.model.admin.WatchCall.RunningProcess;
-import dev.stator.model.admin.WatchCall.Series;
+import dev.stator.model.admin.MonitorCall;
+import dev.stator.model.admin.MonitorCall.AskedNode;
+import dev.stator.model.admin.MonitorCall.Datapoint;
+import dev.stator.model.admin.MonitorCall.MeteringNode;
+import dev.stator.model.admin.MonitorCall.MetricData;
+import dev.stator.model.admin.MonitorCall.RunningProcess;
+import dev.stator.model.admin.MonitorCall.Series;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.admin.MetricSeries;
-import dev.stator.protocol.availability.Answer;
+import dev.stator.protocol.availability.QueryOutcome;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.router.metering.MetricHistory;
 import dev.stator.router.metering.MetricHistory.Resolution;
@@ -44,26 +44,26 @@ final class MetricListing {
         this.nowSecond = TimeUnit.MILLISECONDS.toSeconds(context.arrivedAtMillis());
     }
 
-    static void describe(WatchCall.DescribeNodeMetrics call, OperationContext context) {
+    static void describe(MonitorCall.DescribeNodeMetrics call, OperationContext context) {
         String name = CallMembers.bounded("NodeName", call.nodeName(), NAME_LENGTH_MAX);
         MetricListing listing = new MetricListing(call.seconds(), context);
         context.askEachNode(
-                new AdminRequest.ForwardedToWatch(call),
+                new AdminRequest.ForwardedToMonitor(call),
                 answers ->
                         context.answer(
                                 new OperatorResponse<>(call, listing.ofNode(name, answers))));
     }
 
-    static void describe(WatchCall.DescribeTableMetrics call, OperationContext context) {
+    static void describe(MonitorCall.DescribeTableMetrics call, OperationContext context) {
         MetricListing listing = new MetricListing(call.seconds(), context);
         CallMembers.bounded("Account", call.account(), NAME_LENGTH_MAX);
         CallMembers.bounded("Table", call.table(), NAME_LENGTH_MAX);
         context.askEachNode(
-                new AdminRequest.ForwardedToWatch(call),
+                new AdminRequest.ForwardedToMonitor(call),
                 answers -> context.answer(new OperatorResponse<>(call, listing.ofTable(answers))));
     }
 
-    private WatchCall.NodeMetrics ofNode(String name, List<NodeAnswer> answers) {
+    private MonitorCall.NodeMetrics ofNode(String name, List<NodeAnswer> answers) {
         CallMembers.require(!name.isEmpty(), "NodeName must not be empty");
         NodeAnswer answer = answers.getFirst();
         Optional<RunningProcess> process = Optional.empty();
@@ -72,12 +72,12 @@ final class MetricListing {
             process = told.process();
             told.series().forEach(this::add);
         }
-        return new WatchCall.NodeMetrics(
+        return new MonitorCall.NodeMetrics(
                 asked(name, answer, process.isPresent()), answer.node().rpc(), process, data());
     }
 
     /** Only routers count the requests of clients, so no other node is missed. */
-    private WatchCall.TableMetrics ofTable(List<NodeAnswer> answers) {
+    private MonitorCall.TableMetrics ofTable(List<NodeAnswer> answers) {
         List<MeteringNode> nodes = new ArrayList<>();
         for (NodeAnswer answer : answers) {
             String name = answer.node().name();
@@ -91,12 +91,13 @@ final class MetricListing {
                 nodes.add(new MeteringNode(asked(name, answer, false), Optional.empty(), false));
             }
         }
-        return new WatchCall.TableMetrics(data(), nodes);
+        return new MonitorCall.TableMetrics(data(), nodes);
     }
 
     private static AskedNode asked(String name, NodeAnswer answer, boolean hasAnswered) {
         return new AskedNode(
-                name, (hasAnswered ? Answer.ANSWERED : WatchOperations.missing(answer)).name());
+                name,
+                (hasAnswered ? QueryOutcome.ANSWERED : WatchOperations.missing(answer)).name());
     }
 
     private void add(MetricSeries series) {

@@ -86,7 +86,11 @@ final class NodeListing {
             // Only the control plane can tell that a node is drained.
             NodeReport report =
                     new NodeReport(
-                            answer.node().leaving(false), false, replicas, 0, Optional.empty());
+                            answer.node().withDraining(false),
+                            false,
+                            replicas,
+                            0,
+                            Optional.empty());
             nodes.add(described(report, Optional.of(answer)));
         }
         return new NodeCall.Nodes(nodes, Optional.of(answers.getFirst().node().name()));
@@ -99,7 +103,7 @@ final class NodeListing {
         Optional<ReplicaCounts> counts = answer.flatMap(NodeListing::counts);
         boolean answers =
                 counts.isPresent()
-                        || (!report.away()
+                        || (!report.isDown()
                                 && answer.map(asked -> asked.response().isPresent()).orElse(true));
         Optional<NodeUsage> usage = report.usage().filter(_ -> answers);
         return new ListedNode(
@@ -114,14 +118,14 @@ final class NodeListing {
                         .map(told -> new NodeCall.Disk(told.freeBytes(), told.diskBytes())),
                 usage.map(told -> (long) told.loadPercent()),
                 Optional.of(answers),
-                counts.map(told -> new NodeCall.CountedReplicas(told.whole(), told.damaged())));
+                counts.map(told -> new NodeCall.CountedReplicas(told.intact(), told.damaged())));
     }
 
     private static NodeState state(NodeReport report, boolean answers) {
-        if (report.node().leaves()) {
+        if (report.node().isDraining()) {
             return report.replicas() == 0 ? NodeState.DRAINED : NodeState.DRAINING;
         }
-        return answers && !report.away() ? NodeState.ACTIVE : NodeState.AWAY;
+        return answers && !report.isDown() ? NodeState.ACTIVE : NodeState.AWAY;
     }
 
     private static Optional<ReplicaCounts> counts(NodeAnswer answer) {

@@ -8,13 +8,13 @@ import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.GroupCall;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.admin.LinkCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.OperatorCall;
 import dev.stator.model.admin.PolicyCall;
 import dev.stator.model.admin.RegionCall;
 import dev.stator.model.admin.ReplicationCall;
 import dev.stator.model.admin.ScrubCall;
-import dev.stator.model.admin.WatchCall;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
@@ -53,14 +53,14 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
             case ReplicationCall.ListReplication list -> ReplicationListing.list(list, context);
             case ReplicationCall.VerifyReplication verify ->
                     ReplicationListing.verify(verify, context);
-            case WatchCall.DescribeDiagnostics describe ->
+            case MonitorCall.DescribeDiagnostics describe ->
                     DiagnosticsListing.describe(describe, context);
-            case WatchCall.DescribeAvailability describe ->
+            case MonitorCall.DescribeAvailability describe ->
                     WatchOperations.describe(describe, context);
-            case WatchCall.ListAlarms list -> AlarmListing.list(list, context);
-            case WatchCall.DescribeNodeMetrics describe ->
+            case MonitorCall.ListAlarms list -> AlarmListing.list(list, context);
+            case MonitorCall.DescribeNodeMetrics describe ->
                     MetricListing.describe(describe, context);
-            case WatchCall.DescribeTableMetrics describe ->
+            case MonitorCall.DescribeTableMetrics describe ->
                     MetricListing.describe(describe, context);
             case CapacityCall.DescribeCapacity describe ->
                     CapacityListing.describe(describe, context);

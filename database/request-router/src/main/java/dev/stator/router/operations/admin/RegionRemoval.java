@@ -103,8 +103,8 @@ final class RegionRemoval {
                 ownId,
                 state -> {
                     long arrivedMillis =
-                            state.map(it -> it.heard().get(lostId))
-                                    .flatMap(progress -> progress.toPeer(ownId))
+                            state.map(it -> it.remoteProgress().get(lostId))
+                                    .flatMap(progress -> progress.toRemote(ownId))
                                     .map(sent -> sent.arrivedUpToMillis())
                                     .orElse(0L);
                     List<RegionReplica> replicas =
@@ -114,7 +114,7 @@ final class RegionRemoval {
                                             table.name(),
                                             CallMembers.time(arrivedMillis),
                                             table.isNewReplica()
-                                                    && globalOf(table).peers().size() == 1));
+                                                    && globalOf(table).remotes().size() == 1));
                     if (!call.confirmed()) {
                         answer(call, replicas, Optional.of(table), context);
                         return;

@@ -19,7 +19,7 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.GlobalTableState;
-import dev.stator.protocol.globaltables.Receipts;
+import dev.stator.protocol.globaltables.InboundLinks;
 import dev.stator.protocol.globaltables.ReplicaState;
 import dev.stator.router.operations.context.ControlPlane;
 import dev.stator.router.operations.context.FanOut;
@@ -157,7 +157,7 @@ final class ReplicationListing {
         Optional<ReplicatedTable> stored = state.map(ReplicaState::status);
         GlobalTable global = globalOf(table);
         List<PeerRegion> peers = new ArrayList<>();
-        for (GlobalTable.Replica replica : global.peers()) {
+        for (GlobalTable.Replica replica : global.remotes()) {
             PeerRegion peer =
                     stored.stream()
                             .flatMap(status -> status.peers().stream())
@@ -175,7 +175,7 @@ final class ReplicationListing {
             peers.add(
                     Staleness.judged(
                             peer,
-                            state.map(ReplicaState::receipts).orElse(Receipts.NONE),
+                            state.map(ReplicaState::inboundLinks).orElse(InboundLinks.NONE),
                             table,
                             nowMillis));
         }

@@ -67,11 +67,11 @@ final class ScrubListing {
                         && call.passesAfter().values().stream().allMatch(after -> after >= 0),
                 "PassesAfter takes at most %d partitions, and no negative number"
                         .formatted(ListScrubs.PASSES_MAX));
-        List<ScrubOrder.Pass> passes = new ArrayList<>();
+        List<ScrubOrder.PassRequest> passes = new ArrayList<>();
         call.passesAfter()
                 .forEach((group, after) ->
                         passes.add(
-                                new ScrubOrder.Pass(
+                                new ScrubOrder.PassRequest(
                                         new GroupId(
                                                 CallMembers.group("A key of PassesAfter", group)),
                                         after)));

@@ -1,13 +1,13 @@
 package dev.stator.router.operations.admin;
 
-import dev.stator.model.admin.WatchCall.DescribeAvailability;
+import dev.stator.model.admin.MonitorCall.DescribeAvailability;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.availability.Answer;
 import dev.stator.protocol.availability.AvailabilityReport;
 import dev.stator.protocol.availability.HistoryQuery;
+import dev.stator.protocol.availability.QueryOutcome;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.protocol.messages.Compatibility;
 import dev.stator.protocol.nodes.NodeRole;
@@ -30,10 +30,10 @@ final class WatchOperations {
     private WatchOperations() {}
 
     /** Returns why a node has not answered what it was asked. */
-    static Answer missing(NodeAnswer answer) {
+    static QueryOutcome missing(NodeAnswer answer) {
         return answer.response().filter(Compatibility.NO_HEALTH_YET::equals).isPresent()
-                ? Answer.OLDER
-                : Answer.NO_ANSWER;
+                ? QueryOutcome.OLDER
+                : QueryOutcome.NO_ANSWER;
     }
 
     static void describe(DescribeAvailability call, OperationContext context) {

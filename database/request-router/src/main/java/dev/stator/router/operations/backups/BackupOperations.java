@@ -214,7 +214,7 @@ public final class BackupOperations {
                 switch (backup.state()) {
                     case Backup.Available _ -> BackupResponse.Status.AVAILABLE;
                     case Backup.Creating _, Backup.Lost _ -> BackupResponse.Status.CREATING;
-                    case Backup.Failed _, Backup.GivenUp _ -> BackupResponse.Status.DELETED;
+                    case Backup.Failed _, Backup.LossAccepted _ -> BackupResponse.Status.DELETED;
                 },
                 context);
     }

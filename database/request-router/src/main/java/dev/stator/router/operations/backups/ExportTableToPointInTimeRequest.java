@@ -1,14 +1,14 @@
 package dev.stator.router.operations.backups;
 
 import dev.stator.api.catalogue.Operation;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Optional;
 
 /** Begins an export. */
 public record ExportTableToPointInTimeRequest(
-        String tableArn, Optional<String> clientToken, TransferSpec.Export spec)
+        String tableArn, Optional<String> clientToken, ImportExportSpec.Export spec)
         implements ApiRequest {
     @Override
     public Operation operation() {

@@ -1,7 +1,7 @@
 package dev.stator.router.operations.backups;
 
 import dev.stator.api.catalogue.Operation;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.tables.CreateTableRequest;
@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Creates a table and begins an import into it. */
 public record ImportTableRequest(
-        CreateTableRequest table, Optional<String> clientToken, TransferSpec.Import spec)
+        CreateTableRequest table, Optional<String> clientToken, ImportExportSpec.Import spec)
         implements ApiRequest {
     @Override
     public Operation operation() {

@@ -1,18 +1,23 @@
 package dev.stator.router.operations.backups;
 
 import dev.stator.api.catalogue.Operation;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Optional;
 
 /** ListExports or ListImports. */
 public record ListTransfersRequest(
-        TransferSpec.Kind kind, Optional<String> tableArn, Optional<String> nextToken, int limit)
+        ImportExportSpec.Kind kind,
+        Optional<String> tableArn,
+        Optional<String> nextToken,
+        int limit)
         implements ApiRequest {
     @Override
     public Operation operation() {
-        return kind == TransferSpec.Kind.EXPORT ? Operation.LIST_EXPORTS : Operation.LIST_IMPORTS;
+        return kind == ImportExportSpec.Kind.EXPORT
+                ? Operation.LIST_EXPORTS
+                : Operation.LIST_IMPORTS;
     }
 
     @Override

@@ -18,9 +18,9 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.importexport.BucketPath;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
-import dev.stator.protocol.importexport.TransferSpec.Kind;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
+import dev.stator.protocol.importexport.ImportExportSpec.Kind;
 import dev.stator.protocol.messages.DerivedCodec;
 import dev.stator.protocol.tables.TableContents;
 import dev.stator.router.operations.context.ControlPlane;
@@ -80,11 +80,11 @@ public final class TransferOperations {
                     }
                     var _ = request.spec().filter().bindTo(table.key());
                     TableDescriptor source =
-                            table.outline()
+                            table.header()
                                     .withSchema(TableSchema.of(table.key()))
                                     .withSettings(table.settings().withTags(new LinkedHashMap<>()));
                     start(
-                            new AdminRequest.StartTransfer(
+                            new AdminRequest.StartImportExport(
                                     source,
                                     context.region(),
                                     request.clientToken(),
@@ -101,9 +101,9 @@ public final class TransferOperations {
                 IamAction.LIST_BUCKET,
                 new IamResource.Bucket(path.bucket()),
                 RequestKeys.NONE.with(ConditionKey.S3_PREFIX, path.keyPrefix()));
-        TransferSpec spec = bindObjects(request.spec(), context);
+        ImportExportSpec spec = bindObjects(request.spec(), context);
         start(
-                new AdminRequest.StartTransfer(
+                new AdminRequest.StartImportExport(
                         wanted, context.region(), request.clientToken(), spec),
                 context);
     }
@@ -112,7 +112,8 @@ public final class TransferOperations {
      * A job reads with the server's rights, so the caller must be allowed all that it may find. If
      * the caller may only read the object whose key is the prefix, the job is confined to that.
      */
-    private static TransferSpec bindObjects(TransferSpec.Import spec, OperationContext context) {
+    private static ImportExportSpec bindObjects(
+            ImportExportSpec.Import spec, OperationContext context) {
         BucketPath path = spec.path();
         IamResource.Bucket all = IamResource.Bucket.objects(path.bucket(), path.keyPrefix());
         IamResource.Bucket one = new IamResource.Bucket(path.bucket() + "/" + path.keyPrefix());
@@ -122,19 +123,19 @@ public final class TransferOperations {
                 && !context.wouldRefuse(IamAction.GET_OBJECT, one)) {
             context.bind(IamAction.GET_OBJECT.unlessDenied(), all);
             context.bind(IamAction.GET_OBJECT, one);
-            return new TransferSpec.ObjectImport(spec);
+            return new ImportExportSpec.ObjectImport(spec);
         }
         context.bind(IamAction.GET_OBJECT, all);
         return spec;
     }
 
-    private static void check(TransferSpec spec) {
+    private static void check(ImportExportSpec spec) {
         if (!spec.path().isPlain()) {
             throw Refusal.invalid(
                     "The prefix must have no part '.' or '..', no backslash and no control character");
         }
         BinaryWriter encoded = new BinaryWriter();
-        DerivedCodec.writeTransferSpec(encoded, spec);
+        DerivedCodec.writeImportExportSpec(encoded, spec);
         if (encoded.size() > SPEC_BYTES_MAX) {
             throw Refusal.invalid(
                     (spec.kind() == Kind.EXPORT ? "FilterSpecification" : "HeaderList")
@@ -144,11 +145,11 @@ public final class TransferOperations {
         }
     }
 
-    private static void start(AdminRequest.StartTransfer request, OperationContext context) {
+    private static void start(AdminRequest.StartImportExport request, OperationContext context) {
         ask(
                 request,
                 context,
-                found -> context.answer(described(found.transfers().getFirst(), context)));
+                found -> context.answer(described(found.importExports().getFirst(), context)));
     }
 
     public static void describe(DescribeTransferRequest request, OperationContext context) {
@@ -169,7 +170,7 @@ public final class TransferOperations {
                         : new ApiError.ImportNotFound(
                                 "Import not found: Import with arn: " + arn + " doesn't exist");
         ask(
-                new AdminRequest.ListTransfers(
+                new AdminRequest.ListImportExports(
                         context.accountId(),
                         request.kind(),
                         Optional.of(table.name()),
@@ -178,10 +179,10 @@ public final class TransferOperations {
                         1),
                 context,
                 found -> {
-                    if (found.transfers().isEmpty() || !table.isOfRegion(context)) {
+                    if (found.importExports().isEmpty() || !table.isOfRegion(context)) {
                         context.fail(notFound);
                     } else {
-                        context.answer(described(found.transfers().getFirst(), context));
+                        context.answer(described(found.importExports().getFirst(), context));
                     }
                 });
     }
@@ -194,7 +195,7 @@ public final class TransferOperations {
         }
         long beforeId = request.nextToken().map(TransferOperations::idOf).orElse(Long.MAX_VALUE);
         ask(
-                new AdminRequest.ListTransfers(
+                new AdminRequest.ListImportExports(
                         context.accountId(),
                         request.kind(),
                         tableName,
@@ -206,12 +207,15 @@ public final class TransferOperations {
                         context.answer(
                                 new ListTransfersResponse(
                                         request.kind(),
-                                        found.transfers().stream()
+                                        found.importExports().stream()
                                                 .map(each -> described(each, context))
                                                 .toList(),
                                         found.more()
                                                 ? Optional.of(
-                                                        tokenOf(found.transfers().getLast().id()))
+                                                        tokenOf(
+                                                                found.importExports()
+                                                                        .getLast()
+                                                                        .id()))
                                                 : Optional.empty())));
     }
 
@@ -233,7 +237,7 @@ public final class TransferOperations {
         return kind == Kind.EXPORT ? IamResource.Kind.EXPORT : IamResource.Kind.IMPORT;
     }
 
-    private static TransferResponse described(Transfer transfer, OperationContext context) {
+    private static TransferResponse described(ImportExport transfer, OperationContext context) {
         TableDescriptor table = transfer.table();
         String tableArn = Arns.arn(context.region(), table.accountId(), table.name());
         return new TransferResponse(
@@ -246,16 +250,16 @@ public final class TransferOperations {
     private static void ask(
             AdminRequest request,
             OperationContext context,
-            Consumer<AdminResponse.Transfers> then) {
+            Consumer<AdminResponse.ImportExports> then) {
         context.callAdmin(
                 request,
                 response -> {
                     switch (response) {
-                        case AdminResponse.Transfers found -> then.accept(found);
+                        case AdminResponse.ImportExports found -> then.accept(found);
                         case AdminResponse.Failed(ApiError error)
-                                when request instanceof AdminRequest.ListTransfers
-                                        && error.equals(FeatureLevel.NO_TRANSFERS_YET) ->
-                                then.accept(new AdminResponse.Transfers(List.of(), false));
+                                when request instanceof AdminRequest.ListImportExports
+                                        && error.equals(FeatureLevel.NO_IMPORT_EXPORT_YET) ->
+                                then.accept(new AdminResponse.ImportExports(List.of(), false));
                         case AdminResponse.Failed(ApiError error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }

@@ -5,7 +5,7 @@ import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.model.capacity.ConsumedCapacity;
 import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.error.ThrottlingReason.Access;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.IndexUnits;
 import dev.stator.router.operations.context.TableReference;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ public final class CapacityReport {
     private CapacityReport() {}
 
     /** Returns what a charge takes of the table and of each index. */
-    public static ConsumedCapacity of(TableReference reference, Charge charge) {
+    public static ConsumedCapacity of(TableReference reference, ConsumedUnits charge) {
         double tableUnits = charge.units();
         ConsumedCapacity consumed = ConsumedCapacity.none(reference.given());
         for (IndexUnits index : charge.indexes()) {
@@ -36,16 +36,16 @@ public final class CapacityReport {
         return consumed.plusTable(
                 charge.access() == Access.WRITE
                         ? write(tableUnits)
-                        : dev.stator.model.capacity.Capacity.read(tableUnits));
+                        : dev.stator.model.capacity.ReadWriteUnits.read(tableUnits));
     }
 
     /** Returns what the read of one item, or of none, consumes. */
     public static ConsumedCapacity ofRead(TableReference reference, int sizeBytes, ReadKind kind) {
-        return of(reference, Charge.ofRead(sizeBytes, kind));
+        return of(reference, ConsumedUnits.ofRead(sizeBytes, kind));
     }
 
-    private static dev.stator.model.capacity.Capacity write(double units) {
-        return dev.stator.model.capacity.Capacity.write(units);
+    private static dev.stator.model.capacity.ReadWriteUnits write(double units) {
+        return dev.stator.model.capacity.ReadWriteUnits.write(units);
     }
 
     /** What a response says; nothing unless it was asked for. */
@@ -107,7 +107,7 @@ public final class CapacityReport {
     }
 
     private static SequencedMap<String, Capacity> units(
-            SequencedMap<String, dev.stator.model.capacity.Capacity> indexes, Form form) {
+            SequencedMap<String, dev.stator.model.capacity.ReadWriteUnits> indexes, Form form) {
         SequencedMap<String, Capacity> units = new LinkedHashMap<>();
         indexes.forEach((name, capacity) -> units.put(name, form.of(capacity)));
         return units;
@@ -115,14 +115,14 @@ public final class CapacityReport {
 
     /** How units are told. */
     private interface Form {
-        Capacity of(dev.stator.model.capacity.Capacity capacity);
+        Capacity of(dev.stator.model.capacity.ReadWriteUnits capacity);
     }
 
-    private static Capacity sum(dev.stator.model.capacity.Capacity capacity) {
+    private static Capacity sum(dev.stator.model.capacity.ReadWriteUnits capacity) {
         return Capacity.of(capacity.total());
     }
 
-    private static Capacity apart(dev.stator.model.capacity.Capacity capacity) {
+    private static Capacity apart(dev.stator.model.capacity.ReadWriteUnits capacity) {
         return new Capacity(
                 capacity.total(), present(capacity.readUnits()), present(capacity.writeUnits()));
     }

@@ -5,7 +5,7 @@ import dev.stator.model.Item;
 import dev.stator.model.capacity.WriteKind;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSchema;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.capacity.IndexCosts;
 import dev.stator.protocol.items.IndexUnits;
 import dev.stator.protocol.items.PartitionRequest.Change;
@@ -44,14 +44,14 @@ public enum WriteCost {
     /**
      * @param change empty for the condition check of a transaction
      */
-    public Charge charge(
+    public ConsumedUnits charge(
             TableDescriptor table, Optional<Change> change, Written written, WriteKind kind) {
         if (this == TOLD || change.isEmpty()) {
-            return Charge.ofWrite(written, kind);
+            return ConsumedUnits.ofWrite(written, kind);
         }
         Item after = written.imageAfter(change.get()).orElse(null);
         List<IndexUnits> indexes =
                 IndexCosts.of(table.schema()).of(written.before().orElse(null), after);
-        return Charge.ofWrite(written.withIndexes(indexes), kind);
+        return ConsumedUnits.ofWrite(written.withIndexes(indexes), kind);
     }
 }

@@ -11,7 +11,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.throttling.Quotas;
@@ -163,7 +163,7 @@ public final class BatchMember implements OperationContext {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range request,
-            PageCharge before,
+            PageUnits before,
             Consumer<RangeOutcome> then) {
         batch.callRange(table, read, request, before, outcome -> step(() -> then.accept(outcome)));
     }

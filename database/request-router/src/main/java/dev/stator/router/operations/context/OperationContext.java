@@ -13,7 +13,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -155,7 +155,7 @@ public interface OperationContext extends RequestContext {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range request,
-            PageCharge before,
+            PageUnits before,
             Consumer<RangeOutcome> then);
 
     /**

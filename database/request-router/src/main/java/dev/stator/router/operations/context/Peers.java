@@ -1,8 +1,8 @@
 package dev.stator.router.operations.context;
 
 import dev.stator.model.error.ApiError;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -26,9 +26,9 @@ public interface Peers {
                 }
 
                 @Override
-                public <R extends PeerAnswer> void call(
+                public <R extends RemoteAnswer> void call(
                         String region,
-                        PeerCall<R> call,
+                        RemoteCall<R> call,
                         Consumer<R> answered,
                         Consumer<ApiError> failed) {
                     failed.accept(
@@ -54,6 +54,6 @@ public interface Peers {
      * Calls one of the two exactly once, within a bounded time and by the caller's owner thread. A
      * region that cannot be reached gives ServiceUnavailable; it may have acted all the same.
      */
-    <R extends PeerAnswer> void call(
-            String region, PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed);
+    <R extends RemoteAnswer> void call(
+            String region, RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed);
 }

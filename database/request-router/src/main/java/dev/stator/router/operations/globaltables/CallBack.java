@@ -1,8 +1,8 @@
 package dev.stator.router.operations.globaltables;
 
 import dev.stator.model.error.ApiError;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,8 +17,8 @@ final class CallBack {
     static void describe(
             OperationContext context,
             String fromRegion,
-            PeerCall.Target called,
-            Consumer<PeerAnswer.Description> answered,
+            RemoteCall.Target called,
+            Consumer<RemoteAnswer.Description> answered,
             Consumer<ApiError> failed) {
         boolean[] hasEnded = new boolean[1];
         Consumer<Runnable> once =
@@ -42,8 +42,8 @@ final class CallBack {
         context.peers()
                 .call(
                         fromRegion,
-                        new PeerCall.DescribeReplica(
-                                new PeerCall.Target(
+                        new RemoteCall.DescribeReplica(
+                                new RemoteCall.Target(
                                         called.accountId(),
                                         called.tableName(),
                                         called.toReplicaId(),

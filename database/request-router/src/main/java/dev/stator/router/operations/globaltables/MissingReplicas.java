@@ -11,8 +11,8 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
 import dev.stator.router.operations.context.ControlPlane;
@@ -35,11 +35,11 @@ public final class MissingReplicas {
 
     private MissingReplicas() {}
 
-    static void note(OperationContext context, String fromRegion, PeerCall.ReportMissing report) {
+    static void note(OperationContext context, String fromRegion, RemoteCall.ReportMissing report) {
         if (context.featureLevel() < FeatureLevel.FAILBACK) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.FAILBACK));
         }
-        PeerCall.Target target = report.target();
+        RemoteCall.Target target = report.target();
         String name = ControlPlane.bindTable(context, target.tableName());
         ConsumerTable.Write write =
                 new ConsumerTable.Write(
@@ -71,9 +71,9 @@ public final class MissingReplicas {
                 context::fail);
     }
 
-    private static boolean lists(PeerAnswer.Description description, PeerCall.Target target) {
+    private static boolean lists(RemoteAnswer.Description description, RemoteCall.Target target) {
         GlobalTable global =
-                description instanceof PeerAnswer.Replica caller
+                description instanceof RemoteAnswer.Replica caller
                         ? caller.table().settings().global()
                         : null;
         return global != null
@@ -87,7 +87,7 @@ public final class MissingReplicas {
         ConsumerTable table = ProgressStore.table(context);
         table.write(
                 write,
-                () -> context.answer(new PeerResponse(new PeerAnswer.Missing())),
+                () -> context.answer(new PeerResponse(new RemoteAnswer.Missing())),
                 error -> {
                     if (error instanceof ApiError.ResourceNotFound) {
                         table.create(() -> context.fail(error), context::fail);
@@ -136,8 +136,9 @@ public final class MissingReplicas {
                 new LostReplica(
                         text(report, "account"), text(report, "table"), text(report, "region"));
         ItemKey key = ItemKey.of(report);
-        PeerCall.Target target =
-                new PeerCall.Target(lost.account(), lost.table(), text(report, "peer"), key.sort());
+        RemoteCall.Target target =
+                new RemoteCall.Target(
+                        lost.account(), lost.table(), text(report, "peer"), key.sort());
         Runnable stays =
                 () -> {
                     found.accept(lost);

@@ -7,8 +7,8 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.ControlPlane;
@@ -21,17 +21,17 @@ import java.util.function.Consumer;
  *
  * @param fromRegion the region whose key has signed the call
  */
-public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiRequest {
+public record PeerRequest(String fromRegion, RemoteCall<?> call) implements ApiRequest {
     @Override
     public Operation operation() {
         return switch (call) {
-            case PeerCall.DescribeReplica _, PeerCall.DescribeAccess _ ->
+            case RemoteCall.DescribeReplica _, RemoteCall.DescribeAccess _ ->
                     Operation.DESCRIBE_REPLICA;
-            case PeerCall.Control _, PeerCall.Introduce _, PeerCall.ReportMissing _ ->
+            case RemoteCall.Control _, RemoteCall.Introduce _, RemoteCall.ReportMissing _ ->
                     Operation.CONTROL_REPLICA;
-            case PeerCall.ReadRemoved _ -> Operation.READ_ITEMS;
-            case PeerCall.ApplyWrites _ -> Operation.APPLY_WRITES;
-            case PeerCall.ListVersions _ -> Operation.LIST_VERSIONS;
+            case RemoteCall.ReadRemoved _ -> Operation.READ_ITEMS;
+            case RemoteCall.ApplyWrites _ -> Operation.APPLY_WRITES;
+            case RemoteCall.ListVersions _ -> Operation.LIST_VERSIONS;
         };
     }
 
@@ -41,19 +41,20 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
             throw new ApiException(new ApiError.AccessDenied("The table is of another account"));
         }
         switch (call) {
-            case PeerCall.Control control -> ReplicaCalls.start(context, fromRegion, control);
-            case PeerCall.DescribeAccess _ -> describeAccess(context);
-            case PeerCall.Introduce introduce ->
+            case RemoteCall.Control control -> ReplicaCalls.start(context, fromRegion, control);
+            case RemoteCall.DescribeAccess _ -> describeAccess(context);
+            case RemoteCall.Introduce introduce ->
                     find(
                             context,
                             table ->
                                     new TermAdmission(context, table, fromRegion, introduce)
                                             .start());
-            case PeerCall.ReportMissing report -> MissingReplicas.note(context, fromRegion, report);
-            case PeerCall.ReadRemoved read -> Reconciliation.serve(context, fromRegion, read);
-            case PeerCall.ApplyWrites writes ->
+            case RemoteCall.ReportMissing report ->
+                    MissingReplicas.note(context, fromRegion, report);
+            case RemoteCall.ReadRemoved read -> Reconciliation.serve(context, fromRegion, read);
+            case RemoteCall.ApplyWrites writes ->
                     find(context, table -> apply(context, table, writes));
-            case PeerCall.ListVersions list ->
+            case RemoteCall.ListVersions list ->
                     find(
                             context,
                             table ->
@@ -64,7 +65,7 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
                                             page ->
                                                     context.answer(
                                                             new PeerResponse(
-                                                                    new PeerAnswer.Versions(
+                                                                    new RemoteAnswer.Versions(
                                                                             page.items().stream()
                                                                                     .map(
                                                                                             VersionedItem
@@ -88,18 +89,18 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
                                     .isPresent();
                     AdminResponse.Access told = isShared ? access : AdminResponse.Access.MISSING;
                     context.answer(
-                            new PeerResponse(new PeerAnswer.Access(told.tags(), told.policy())));
+                            new PeerResponse(new RemoteAnswer.Access(told.tags(), told.policy())));
                 });
     }
 
     private void find(OperationContext context, Consumer<TableDescriptor> then) {
-        PeerCall.Target target = call.target();
+        RemoteCall.Target target = call.target();
         ReplicaData.find(
                 context,
                 target.tableName(),
                 global ->
                         global.own().id().equals(target.toReplicaId())
-                                && global.peers().stream()
+                                && global.remotes().stream()
                                         .anyMatch(peer ->
                                                 peer.region().equals(fromRegion)
                                                         && peer.id()
@@ -108,7 +109,7 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
     }
 
     private void apply(
-            OperationContext context, TableDescriptor table, PeerCall.ApplyWrites writes) {
+            OperationContext context, TableDescriptor table, RemoteCall.ApplyWrites writes) {
         if (writes.term().isEmpty()
                 && SharedTables.globalOf(table)
                                 .replicaIn(fromRegion)
@@ -124,6 +125,6 @@ public record PeerRequest(String fromRegion, PeerCall<?> call) implements ApiReq
                 context,
                 table,
                 PeerWrites.checked(writes, table.key(), context.arrivedAtMillis()),
-                changed -> context.answer(new PeerResponse(new PeerAnswer.Applied(changed))));
+                changed -> context.answer(new PeerResponse(new RemoteAnswer.Applied(changed))));
     }
 }

@@ -1,7 +1,7 @@
 package dev.stator.router.operations.globaltables;
 
 import dev.stator.api.shapes.ApiResponse;
-import dev.stator.protocol.globaltables.PeerAnswer;
+import dev.stator.protocol.globaltables.RemoteAnswer;
 
 /** Answers a {@link PeerRequest}. */
-public record PeerResponse(PeerAnswer answer) implements ApiResponse {}
+public record PeerResponse(RemoteAnswer answer) implements ApiResponse {}

@@ -8,7 +8,7 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.validation.ValueRules;
-import dev.stator.protocol.globaltables.PeerCall.ApplyWrites;
+import dev.stator.protocol.globaltables.RemoteCall.ApplyWrites;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.Write;
 import dev.stator.protocol.items.Version;

@@ -19,8 +19,8 @@ import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerAnswer.RemovedPage;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer.RemovedPage;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.KeyVersion;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
@@ -118,7 +118,7 @@ public final class Reconciliation {
     }
 
     /** Answers the region that has removed this one, also before this one has learned of that. */
-    static void serve(OperationContext context, String fromRegion, PeerCall.ReadRemoved read) {
+    static void serve(OperationContext context, String fromRegion, RemoteCall.ReadRemoved read) {
         String fromId = read.target().fromReplicaId();
         String name = ControlPlane.bindTable(context, read.target().tableName());
         ApiError gone =
@@ -196,11 +196,12 @@ public final class Reconciliation {
 
     private void fetch(KeyRange range, boolean withItems) {
         var target =
-                new PeerCall.Target(table.accountId(), table.name(), removal.ownId(), removal.id());
+                new RemoteCall.Target(
+                        table.accountId(), table.name(), removal.ownId(), removal.id());
         context.peers()
                 .call(
                         removal.region(),
-                        new PeerCall.ReadRemoved(target, range, withItems),
+                        new RemoteCall.ReadRemoved(target, range, withItems),
                         page -> compare(range, page, withItems),
                         context::fail);
     }
@@ -265,11 +266,11 @@ public final class Reconciliation {
                                         it.item().isEmpty() ? round : 0))
                         .toList();
         var own =
-                new PeerCall.Target(
+                new RemoteCall.Target(
                         table.accountId(), table.name(), GlobalTable.Definition.OPERATOR, "");
         var writes =
                 PeerWrites.checked(
-                        new PeerCall.ApplyWrites(own, round, items, false),
+                        new RemoteCall.ApplyWrites(own, round, items, false),
                         table.key(),
                         context.arrivedAtMillis());
         GlobalTable global = table.settings().global();
@@ -277,7 +278,7 @@ public final class Reconciliation {
             ReplicaData.write(context, table, writes, _ -> done.run());
             return;
         }
-        List<GlobalTable.Replica> peers = global.peers();
+        List<GlobalTable.Replica> peers = global.remotes();
         ProgressStore.readStatus(
                 context,
                 global.own().id(),
@@ -296,7 +297,7 @@ public final class Reconciliation {
                                     context.peers()
                                             .call(
                                                     peers.get(index).region(),
-                                                    new PeerCall.ApplyWrites(
+                                                    new RemoteCall.ApplyWrites(
                                                             GlobalChanges.target(
                                                                     table, peers.get(index)),
                                                             round,

@@ -14,8 +14,8 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaChange;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.router.operations.context.ControlPlane;
@@ -32,15 +32,15 @@ import java.util.function.Consumer;
 final class ReplicaCalls {
     private final OperationContext context;
     private final String fromRegion;
-    private final PeerCall.Target target;
+    private final RemoteCall.Target target;
 
-    private ReplicaCalls(OperationContext context, String fromRegion, PeerCall.Target target) {
+    private ReplicaCalls(OperationContext context, String fromRegion, RemoteCall.Target target) {
         this.context = context;
         this.fromRegion = fromRegion;
         this.target = target;
     }
 
-    static void start(OperationContext context, String fromRegion, PeerCall.Control call) {
+    static void start(OperationContext context, String fromRegion, RemoteCall.Control call) {
         String name = call.target().tableName();
         if (!ControlPlane.bindTable(context, name).equals(name)) {
             throw Refusal.invalid("A region names a table by its name");
@@ -48,18 +48,18 @@ final class ReplicaCalls {
         ReplicaUpdates.checkConfigured(fromRegion, context);
         ReplicaCalls calls = new ReplicaCalls(context, fromRegion, call.target());
         switch (call) {
-            case PeerCall.DescribeReplica _ -> calls.find(calls::describe);
-            case PeerCall.CheckReplica check ->
+            case RemoteCall.DescribeReplica _ -> calls.find(calls::describe);
+            case RemoteCall.CheckReplica check ->
                     calls.ifFree(check.source(), _ -> calls.checkQuota());
-            case PeerCall.CreateReplica create ->
+            case RemoteCall.CreateReplica create ->
                     calls.ifFree(
                             create.source(), replica -> calls.confirm(_ -> calls.create(replica)));
-            case PeerCall.ChangeTable change ->
+            case RemoteCall.ChangeTable change ->
                     calls.find(
                             table -> calls.confirmIntent(table, change, _ -> calls.decide(change)));
-            case PeerCall.DeleteReplica _, PeerCall.DeleteReplicaOnce _ ->
+            case RemoteCall.DeleteReplica _, RemoteCall.DeleteReplicaOnce _ ->
                     calls.find(table -> calls.confirmIntent(table, call, calls::delete));
-            case PeerCall.Leave _ -> calls.find(calls::letLeave);
+            case RemoteCall.Leave _ -> calls.find(calls::letLeave);
         }
     }
 
@@ -85,11 +85,11 @@ final class ReplicaCalls {
                     if (hasBothEnds(table, context.region())) {
                         then.accept(table);
                     } else if (former.contains(target.fromReplicaId())) {
-                        answer(new PeerAnswer.Removed());
+                        answer(new RemoteAnswer.Removed());
                     } else if (former.contains(target.toReplicaId())) {
-                        answer(new PeerAnswer.Left());
+                        answer(new RemoteAnswer.Left());
                     } else if (ReplicaChanges.idOf(table).equals(target.toReplicaId())) {
-                        answer(new PeerAnswer.Missing());
+                        answer(new RemoteAnswer.Missing());
                     } else {
                         answerWithoutReplica();
                     }
@@ -100,7 +100,7 @@ final class ReplicaCalls {
     /** The table may have been deleted since the replica has ended. */
     private void answerWithoutReplica() {
         if (context.featureLevel() < FeatureLevel.FAILBACK || target.toReplicaId().isEmpty()) {
-            answer(new PeerAnswer.Missing());
+            answer(new RemoteAnswer.Missing());
             return;
         }
         ProgressStore.readWasHere(
@@ -108,7 +108,7 @@ final class ReplicaCalls {
                 target.toReplicaId(),
                 wasHere -> {
                     if (!wasHere) {
-                        answer(new PeerAnswer.Missing());
+                        answer(new RemoteAnswer.Missing());
                         return;
                     }
                     // It may have been created since the first look.
@@ -116,9 +116,9 @@ final class ReplicaCalls {
                             table ->
                                     answer(
                                             ReplicaChanges.idOf(table).equals(target.toReplicaId())
-                                                    ? new PeerAnswer.Missing()
-                                                    : new PeerAnswer.Left()),
-                            () -> answer(new PeerAnswer.Left()));
+                                                    ? new RemoteAnswer.Missing()
+                                                    : new RemoteAnswer.Left()),
+                            () -> answer(new RemoteAnswer.Left()));
                 });
     }
 
@@ -149,11 +149,11 @@ final class ReplicaCalls {
                 fromRegion,
                 target,
                 description -> {
-                    if (description instanceof PeerAnswer.Replica caller) {
+                    if (description instanceof RemoteAnswer.Replica caller) {
                         then.accept(Optional.of(globalOf(SharedTables.checked(caller.table()))));
                         return;
                     }
-                    if (description instanceof PeerAnswer.Missing) {
+                    if (description instanceof RemoteAnswer.Missing) {
                         context.peers().noteDuplicate(fromRegion);
                     }
                     context.fail(
@@ -167,7 +167,7 @@ final class ReplicaCalls {
     /** Goes on with the intent, which is missing if one of the regions stores none. */
     private void confirmIntent(
             TableDescriptor table,
-            PeerCall.Control call,
+            RemoteCall.Control call,
             Consumer<Optional<GlobalTable.Intent>> then) {
         confirm(caller -> {
             Optional<GlobalTable.Intent> intent = caller.map(GlobalTable::intent);
@@ -215,7 +215,7 @@ final class ReplicaCalls {
         ProgressStore.read(
                 context,
                 target.toReplicaId(),
-                progress -> answer(new PeerAnswer.Replica(shared, progress)));
+                progress -> answer(new RemoteAnswer.Replica(shared, progress)));
     }
 
     /** Goes on with the replica that is to be created, unless it exists or is refused. */
@@ -242,7 +242,7 @@ final class ReplicaCalls {
             throw Refusal.invalid("A new replica must be CREATING");
         }
         globalOf(replica)
-                .peers()
+                .remotes()
                 .forEach(peer -> ReplicaUpdates.checkConfigured(peer.region(), context));
         lookUp(
                 table -> {
@@ -262,7 +262,7 @@ final class ReplicaCalls {
                     switch (response) {
                         case AdminResponse.TableNames listed when listed.more() ->
                                 context.fail(TableQuota.EXCEEDED);
-                        case AdminResponse.TableNames _ -> answer(new PeerAnswer.Missing());
+                        case AdminResponse.TableNames _ -> answer(new RemoteAnswer.Missing());
                         case AdminResponse.Failed(ApiError error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }
@@ -273,7 +273,7 @@ final class ReplicaCalls {
         ControlPlane.call(context, new AdminRequest.CreateTable(replica), this::describe);
     }
 
-    private void decide(PeerCall.ChangeTable call) {
+    private void decide(RemoteCall.ChangeTable call) {
         if (call.decision() instanceof ReplicaChange.Create create) {
             ReplicaUpdates.checkConfigured(create.region(), context);
         }
@@ -290,14 +290,14 @@ final class ReplicaCalls {
                     if (change instanceof ReplicaChange.Decide) {
                         find(this::describe);
                     } else if (change instanceof ReplicaChange.Remove) {
-                        answer(new PeerAnswer.Removed());
+                        answer(new RemoteAnswer.Removed());
                     } else {
                         describe(changed);
                     }
                 });
     }
 
-    private void answer(PeerAnswer.Description description) {
+    private void answer(RemoteAnswer.Description description) {
         context.answer(new PeerResponse(description));
     }
 }

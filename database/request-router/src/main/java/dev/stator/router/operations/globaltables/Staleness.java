@@ -8,8 +8,8 @@ import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
-import dev.stator.protocol.globaltables.Receipts;
-import dev.stator.protocol.globaltables.Receipts.Receipt;
+import dev.stator.protocol.globaltables.InboundLinks;
+import dev.stator.protocol.globaltables.InboundLinks.InboundLink;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ public final class Staleness {
     private Staleness() {}
 
     public static PeerRegion judged(
-            PeerRegion peer, Receipts receipts, TableDescriptor table, long nowMillis) {
+            PeerRegion peer, InboundLinks receipts, TableDescriptor table, long nowMillis) {
         boolean isNew =
                 globalOf(table)
                         .replicaIn(peer.region())
@@ -41,9 +41,9 @@ public final class Staleness {
                         .map(Instant::toEpochMilli)
                         .filter(millis -> millis <= nowMillis + SKEW_MILLIS);
         long millis = Math.max(0, nowMillis - receivedMillis.orElse(table.completeSinceMillis()));
-        Receipt receipt =
+        InboundLink receipt =
                 receipts.of(peer.region())
-                        .orElse(new Receipt(peer.region(), true, NORMAL_MILLIS_MAX));
+                        .orElse(new InboundLink(peer.region(), true, NORMAL_MILLIS_MAX));
         boolean isCaughtUp =
                 receivedMillis.isPresent()
                         && peer.state().isWorking()
@@ -58,7 +58,7 @@ public final class Staleness {
 
     /** Returns the table if it has become regional, and no operator has accepted that. */
     public static Optional<EndedTable> endOf(TableDescriptor table) {
-        GlobalTable.Former former = table.settings().former();
+        GlobalTable.FormerReplicas former = table.settings().former();
         Optional<String> endedBy = Optional.of(former.endedBy()).filter(it -> !it.isEmpty());
         return table.status() != TableStatus.DELETING
                         && (endedBy.isPresent() || former.isIncomplete())

@@ -10,9 +10,9 @@ import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.AdmittedTerms;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerAnswer.Verdict;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteAnswer.Verdict;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaProgress;
 import dev.stator.protocol.globaltables.ReplicaProgress.Term;
 import dev.stator.protocol.messages.DerivedCodec;
@@ -37,14 +37,14 @@ final class TermAdmission {
     private final OperationContext context;
 
     private final GlobalTable.Replica peer;
-    private final PeerCall.Introduce call;
+    private final RemoteCall.Introduce call;
     private final ConsumerTable.ItemKey key;
 
     TermAdmission(
             OperationContext context,
             TableDescriptor table,
             String fromRegion,
-            PeerCall.Introduce call) {
+            RemoteCall.Introduce call) {
         this.context = context;
 
         this.call = call;
@@ -94,7 +94,7 @@ final class TermAdmission {
                                 call.target().toReplicaId(),
                                 state -> {
                                     List<Term> polled =
-                                            state.map(it -> it.heard().get(peer.id()))
+                                            state.map(it -> it.remoteProgress().get(peer.id()))
                                                     .map(ReplicaProgress::terms)
                                                     .orElse(List.of());
                                     if (known.sites().contains(call.site())
@@ -109,12 +109,13 @@ final class TermAdmission {
                                 }));
     }
 
-    private void confirm(AdmittedTerms known, PeerAnswer.Description description) {
+    private void confirm(AdmittedTerms known, RemoteAnswer.Description description) {
         List<Term> actual =
-                description instanceof PeerAnswer.Replica replica
+                description instanceof RemoteAnswer.Replica replica
                         ? replica.progress().terms()
                         : List.of();
-        if (description instanceof PeerAnswer.Left || description instanceof PeerAnswer.Removed) {
+        if (description instanceof RemoteAnswer.Left
+                || description instanceof RemoteAnswer.Removed) {
             context.fail(new ApiError.ServiceUnavailable("The replicas are changing"));
         } else if (!continues(actual, call.terms())) {
             context.peers().noteDuplicate(peer.region());
@@ -170,6 +171,6 @@ final class TermAdmission {
     }
 
     private void answer(Verdict verdict, long epoch) {
-        context.answer(new PeerResponse(new PeerAnswer.Admission(verdict, epoch)));
+        context.answer(new PeerResponse(new RemoteAnswer.Admission(verdict, epoch)));
     }
 }

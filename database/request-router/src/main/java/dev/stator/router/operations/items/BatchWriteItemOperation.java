@@ -18,7 +18,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.validation.ValueRules;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
@@ -251,7 +251,7 @@ public final class BatchWriteItemOperation {
         }
     }
 
-    private void written(Write write, PartitionResponse.Written written, Charge charge) {
+    private void written(Write write, PartitionResponse.Written written, ConsumedUnits charge) {
         write.processed = true;
         if (!write.table.schema().localIndexes().isEmpty()) {
             collectionBytes.put(collectionOf(write), written.collectionBytes());

@@ -16,7 +16,7 @@ import dev.stator.model.error.Messages;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionResponse;
@@ -39,7 +39,7 @@ public final class ItemWrite {
     private final WriteReturns returns;
     private final WriteCost cost;
     private Function<Optional<Item>, ApiError> whenConditionFails = Refusal::conditionFailed;
-    private Consumer<Charge> whenFailureIsCharged = _ -> {};
+    private Consumer<ConsumedUnits> whenFailureIsCharged = _ -> {};
 
     public ItemWrite(
             OperationContext context,
@@ -60,7 +60,7 @@ public final class ItemWrite {
     }
 
     /** Tells what a write costs that fails on its item, before its error. */
-    public ItemWrite chargingFailure(Consumer<Charge> charged) {
+    public ItemWrite chargingFailure(Consumer<ConsumedUnits> charged) {
         whenFailureIsCharged = charged;
         return this;
     }
@@ -168,7 +168,7 @@ public final class ItemWrite {
     }
 
     private void fail(PartitionResponse response, ApiError error) {
-        whenFailureIsCharged.accept(Charge.ofWrite(response, WriteKind.STANDARD));
+        whenFailureIsCharged.accept(ConsumedUnits.ofWrite(response, WriteKind.STANDARD));
         context.fail(error);
     }
 
@@ -192,7 +192,7 @@ public final class ItemWrite {
         if (returns.consumedCapacity() == ReturnConsumedCapacity.NONE) {
             return Optional.empty();
         }
-        Charge charge = cost.charge(table, Optional.of(change), written, WriteKind.STANDARD);
+        ConsumedUnits charge = cost.charge(table, Optional.of(change), written, WriteKind.STANDARD);
         return CapacityReport.of(returns.consumedCapacity(), CapacityReport.of(reference, charge));
     }
 }

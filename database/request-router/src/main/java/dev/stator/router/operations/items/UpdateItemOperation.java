@@ -11,8 +11,8 @@ import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.ExpressionContext;
 import dev.stator.model.expression.ExpressionParser;
 import dev.stator.model.expression.KeyAttributes;
-import dev.stator.model.expression.UpdateCharge;
 import dev.stator.model.expression.UpdateExpression;
+import dev.stator.model.expression.UpdateSize;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.router.operations.context.ItemAccess;
@@ -111,7 +111,7 @@ public final class UpdateItemOperation implements ItemAccess.Source {
 
     private void checkCharge() {
         if (update.origin() == UpdateExpression.Origin.EXPRESSION
-                && UpdateCharge.of(update) > ItemSize.MAX_ITEM_BYTES) {
+                && UpdateSize.of(update) > ItemSize.MAX_ITEM_BYTES) {
             throw ApiException.validation(Messages.UPDATED_ITEM_TOO_LARGE);
         }
     }

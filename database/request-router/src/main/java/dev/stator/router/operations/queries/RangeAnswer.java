@@ -3,15 +3,15 @@ package dev.stator.router.operations.queries;
 import dev.stator.api.shapes.RangeRead;
 import dev.stator.api.shapes.Select;
 import dev.stator.model.Item;
-import dev.stator.model.capacity.Capacity;
 import dev.stator.model.capacity.ConsumedCapacity;
+import dev.stator.model.capacity.ReadWriteUnits;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.DocumentPath;
 import dev.stator.model.expression.Projection;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.SecondaryIndex;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.LocalIndexRead;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
@@ -31,7 +31,7 @@ public final class RangeAnswer {
     private final Optional<Condition> filter;
     private final Optional<Projection> projection;
     private final boolean filtersItems;
-    private PageCharge charge;
+    private PageUnits charge;
 
     public RangeAnswer(
             OperationContext context,
@@ -46,7 +46,7 @@ public final class RangeAnswer {
         filter = expressions.filter();
         projection = expressions.projection();
         filtersItems = expressions.filtersItems();
-        charge = PageCharge.begin(target.table(), read.consistentRead());
+        charge = PageUnits.begin(target.table(), read.consistentRead());
     }
 
     /** Makes a page without items cost nothing. */
@@ -149,14 +149,14 @@ public final class RangeAnswer {
     }
 
     private ConsumedCapacity consumed(ReadPage page) {
-        Capacity units = Capacity.read(page.charge().ofRange().units());
+        ReadWriteUnits units = ReadWriteUnits.read(page.charge().ofRange().units());
         ConsumedCapacity none = ConsumedCapacity.none(reference.given());
         if (target.index().isEmpty()) {
             return none.plusTable(units);
         }
         return switch (target.index().get()) {
             case SecondaryIndex.Local index ->
-                    none.plusTable(Capacity.read(page.charge().ofFetches().units()))
+                    none.plusTable(ReadWriteUnits.read(page.charge().ofFetches().units()))
                             .plusLocalIndex(index.name(), units);
             case SecondaryIndex.Global index -> none.plusGlobalIndex(index.name(), units);
         };

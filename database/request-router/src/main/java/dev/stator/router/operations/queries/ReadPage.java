@@ -1,7 +1,7 @@
 package dev.stator.router.operations.queries;
 
 import dev.stator.model.Item;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,5 +20,5 @@ public record ReadPage(
         int count,
         int evaluatedCount,
         long evaluatedBytes,
-        PageCharge charge,
+        PageUnits charge,
         Optional<Item> lastKey) {}

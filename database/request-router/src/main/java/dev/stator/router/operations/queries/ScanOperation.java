@@ -49,7 +49,7 @@ public final class ScanOperation implements ItemAccess.Source {
                 .valued("FilterExpression", read.filter().expression())
                 .check(read.expressionAttributes());
         ExpressionContext placeholders =
-                Placeholders.of(read.expressionAttributes()).tellingSizes();
+                Placeholders.of(read.expressionAttributes()).reportingSizes();
         Optional<Condition> filter = Conditions.compile(read.filter(), placeholders);
         Optional<Projection> projection = Projections.compile(read.projection(), placeholders);
         placeholders.refuseUnused();

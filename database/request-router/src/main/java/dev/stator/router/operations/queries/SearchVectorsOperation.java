@@ -26,8 +26,8 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.VectorSchema;
 import dev.stator.model.table.Vectors;
-import dev.stator.protocol.capacity.PageCharge;
-import dev.stator.protocol.items.Nearest;
+import dev.stator.protocol.capacity.PageUnits;
+import dev.stator.protocol.items.NearestNeighbors;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionResponse;
@@ -96,7 +96,7 @@ final class SearchVectorsOperation {
     private final SearchCondition.Bound condition;
     private final Optional<Projection> projection;
     private final List<Integer> dimensions;
-    private final Nearest<Found> nearest;
+    private final NearestNeighbors<Found> nearest;
     private long entries;
     private long entryBytes;
     private long reservedBytes;
@@ -139,7 +139,7 @@ final class SearchVectorsOperation {
         this.condition = condition.bindTo(index);
         dimensions = projection.map(this::selectedDimensions).orElse(List.of());
         this.projection = dimensions.isEmpty() ? projection : projection.map(this::withWholeVector);
-        nearest = new Nearest<>(request.topK(), Double.POSITIVE_INFINITY);
+        nearest = new NearestNeighbors<>(request.topK(), Double.POSITIVE_INFINITY);
     }
 
     private static SecondaryIndex.Global searchable(TableDescriptor table, String name) {
@@ -155,7 +155,7 @@ final class SearchVectorsOperation {
     }
 
     private static Bytes packed(List<AttributeValue> elements, VectorSchema index) {
-        Bytes packed = Vectors.pack(elements);
+        Bytes packed = Vectors.encode(elements);
         if (packed == null) {
             throw ApiException.validation(
                     "Search vector contains invalid values. All values in the search vector must be"
@@ -229,7 +229,7 @@ final class SearchVectorsOperation {
                 table,
                 indexId,
                 range,
-                PageCharge.begin(table, false),
+                PageUnits.begin(table, false),
                 outcome -> {
                     switch (outcome) {
                         case RangeOutcome.Served(var page, var nextPartition) ->
@@ -279,7 +279,7 @@ final class SearchVectorsOperation {
     /** Memory is taken for the most that is held at once, since nearer items replace others. */
     private void holdWhatFits() {
         long bytes = 0;
-        for (Nearest.Neighbor<Found> each : nearest.inOrder()) {
+        for (NearestNeighbors.Neighbor<Found> each : nearest.inOrder()) {
             bytes += each.value().sizeBytes;
             if (bytes > RESPONSE_BYTES_MAX) {
                 each.value().item = null;
@@ -292,7 +292,7 @@ final class SearchVectorsOperation {
         }
     }
 
-    private SearchVectorsResponse.Result resultOf(Nearest.Neighbor<Found> found) {
+    private SearchVectorsResponse.Result resultOf(NearestNeighbors.Neighbor<Found> found) {
         Item item = found.value().item;
         if (item == null) {
             throw ApiException.validation(

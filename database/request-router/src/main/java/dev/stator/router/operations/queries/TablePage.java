@@ -6,7 +6,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.capacity.PageCharge;
+import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionResponse;
@@ -39,7 +39,7 @@ public final class TablePage {
     private int count;
     private int evaluatedCount;
     private long evaluatedBytes;
-    private PageCharge charge;
+    private PageUnits charge;
     private Fetched fetched = Fetched.NONE;
 
     private TablePage(
@@ -47,7 +47,7 @@ public final class TablePage {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range whole,
-            PageCharge charge,
+            PageUnits charge,
             Consumer<ReadPage> then) {
         this.charge = charge;
         this.context = context;
@@ -68,7 +68,7 @@ public final class TablePage {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range range,
-            PageCharge charge,
+            PageUnits charge,
             Consumer<ReadPage> then) {
         new TablePage(context, table, read, range, charge, then).read(range.range());
     }

@@ -165,7 +165,7 @@ final class ItemStatement {
                         statement,
                         clause -> {
                             KeyAttributes key = KeyAttributes.of(table.key());
-                            if (KeyEqualities.misfits(clause, key)) {
+                            if (KeyEqualities.hasKeyTypeMismatch(clause, key)) {
                                 throw StatementsInTransactions.misfit();
                             }
                             return KeyEqualities.ofWrite(clause, key)

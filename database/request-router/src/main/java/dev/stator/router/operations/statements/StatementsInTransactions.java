@@ -66,7 +66,7 @@ final class StatementsInTransactions {
     private static void checkRead(BoundStatement.Select select, TableDescriptor table) {
         select.columns().ifPresent(Columns::requireAttributes);
         KeyAttributes key = KeyAttributes.of(table.key());
-        if (!KeyEqualities.misfits(select.where(), key)
+        if (!KeyEqualities.hasKeyTypeMismatch(select.where(), key)
                 && ReadPlan.of(select.where(), key, select.orderBy()).onlyKey().isEmpty()) {
             throw ApiException.validation(
                     "Select statements within ExecuteTransaction must specify the primary key in"
@@ -93,7 +93,7 @@ final class StatementsInTransactions {
     static BoundRead read(
             BoundStatement.Select select, TableReference reference, TableDescriptor table) {
         KeyAttributes key = KeyAttributes.of(table.key());
-        if (KeyEqualities.misfits(select.where(), key)) {
+        if (KeyEqualities.hasKeyTypeMismatch(select.where(), key)) {
             throw misfit();
         }
         return new BoundRead(

@@ -11,8 +11,8 @@ import dev.stator.protocol.streams.StreamDescriptor;
 import dev.stator.protocol.streams.StreamName;
 import dev.stator.protocol.streams.StreamShard;
 import dev.stator.protocol.streams.StreamShardChoice;
-import dev.stator.protocol.streams.StreamShardLine;
 import dev.stator.protocol.streams.StreamShardName;
+import dev.stator.protocol.streams.StreamShardSequence;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ public final class DescribeStreamOperation {
         if (stream.stream().enabled()) {
             return stream.bounds().isEmpty() ? Status.ENABLING : Status.ENABLED;
         }
-        return stream.bounds().stream().anyMatch(StreamShardLine::isOpen)
+        return stream.bounds().stream().anyMatch(StreamShardSequence::isOpen)
                 ? Status.DISABLING
                 : Status.DISABLED;
     }

@@ -10,7 +10,7 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.ItemChange;
 import dev.stator.protocol.items.PartitionRequest.PageBounds;
 import dev.stator.protocol.items.PartitionRequest.ReadChanges;
@@ -203,7 +203,7 @@ public final class GetRecordsOperation {
         long bytes = 0;
         for (ItemChange change : page.changes()) {
             if (request.ofWrites()) {
-                if (bytes >= PeerCall.ApplyWrites.BYTES_MAX) {
+                if (bytes >= RemoteCall.ApplyWrites.BYTES_MAX) {
                     readTo = change.lsn() - 1;
                     break;
                 }

@@ -20,8 +20,8 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaChange;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.protocol.tables.TableChange;
@@ -55,7 +55,7 @@ public final class GlobalChanges {
     private final BiConsumer<TableDescriptor, TableContents> answer;
 
     /** What the peers have answered, by region. */
-    private final Map<String, PeerAnswer.Description> told = new TreeMap<>();
+    private final Map<String, RemoteAnswer.Description> told = new TreeMap<>();
 
     /** What is made here if another region cannot be reached; null for a change that needs all. */
     private @Nullable ReplicaChange alone;
@@ -84,7 +84,7 @@ public final class GlobalChanges {
                 global -> {
                     if (context.operation() == Operation.UPDATE_TIME_TO_LIVE) {
                         // The service asks for this one setting in every region.
-                        for (Replica peer : globalOf(global.table).peers()) {
+                        for (Replica peer : globalOf(global.table).remotes()) {
                             ControlPlane.bindReplica(
                                     context,
                                     context.operation().action(),
@@ -94,7 +94,7 @@ public final class GlobalChanges {
                     Runnable admission =
                             () ->
                                     ChangeAdmission.check(
-                                            global.table.withStatus(global.table.shownStatus()),
+                                            global.table.withStatus(global.table.effectiveStatus()),
                                             change);
                     global.changeSetting(new ReplicaChange.Setting(change), admission);
                 });
@@ -185,8 +185,8 @@ public final class GlobalChanges {
     }
 
     /** Names the table and a peer for a call from the table's region. */
-    public static PeerCall.Target target(TableDescriptor table, Replica peer) {
-        return new PeerCall.Target(
+    public static RemoteCall.Target target(TableDescriptor table, Replica peer) {
+        return new RemoteCall.Target(
                 table.accountId(), table.name(), ReplicaChanges.idOf(table), peer.id());
     }
 
@@ -199,7 +199,7 @@ public final class GlobalChanges {
     private void changeSetting(ReplicaChange.Decision decision, Runnable admission) {
         if (context.featureLevel() < FeatureLevel.FAILBACK
                 || !ReplicaDecisions.mayBeAlone(decision)
-                || !globalOf(table).peers().stream()
+                || !globalOf(table).remotes().stream()
                         .allMatch(peer ->
                                 peer.reachedGeneration() > 0
                                         || peer.status() == GlobalTable.Status.CREATING)) {
@@ -209,7 +209,7 @@ public final class GlobalChanges {
             context.after(
                     ALONE_AFTER_NANOS,
                     () -> {
-                        if (told.size() < globalOf(table).peers().size()) {
+                        if (told.size() < globalOf(table).remotes().size()) {
                             changeAlone();
                         }
                     });
@@ -237,7 +237,7 @@ public final class GlobalChanges {
 
     private void askPeers(Runnable then) {
         List<Replica> peers =
-                table.settings().global() == null ? List.of() : globalOf(table).peers();
+                table.settings().global() == null ? List.of() : globalOf(table).remotes();
         FanOut.run(
                 peers.size(),
                 (index, done) -> {
@@ -245,7 +245,7 @@ public final class GlobalChanges {
                     context.peers()
                             .call(
                                     peer.region(),
-                                    new PeerCall.DescribeReplica(target(table, peer)),
+                                    new RemoteCall.DescribeReplica(target(table, peer)),
                                     description -> {
                                         told.put(peer.region(), description);
                                         if (!isAlone) {
@@ -281,7 +281,8 @@ public final class GlobalChanges {
         context.peers()
                 .call(
                         replica.region(),
-                        new PeerCall.CheckReplica(target(source, replica), SharedTables.of(source)),
+                        new RemoteCall.CheckReplica(
+                                target(source, replica), SharedTables.of(source)),
                         _ -> accepted.run(),
                         error -> {
                             if (error instanceof ApiError.Validation
@@ -302,7 +303,7 @@ public final class GlobalChanges {
         }
         // A first replica that is behind, as after a restore, refuses this generation.
         long generation = global.generation();
-        for (Replica peer : global.peers()) {
+        for (Replica peer : global.remotes()) {
             generation = Math.max(generation, generationOf(peer));
         }
         checkRounds(global);
@@ -313,7 +314,7 @@ public final class GlobalChanges {
         Replica first = global.replicas().getFirst();
         ask(
                 first,
-                new PeerCall.ChangeTable(target(table, first), generation, decision),
+                new RemoteCall.ChangeTable(target(table, first), generation, decision),
                 decided -> note(new ReplicaChange.Follow(decided)));
     }
 
@@ -321,7 +322,7 @@ public final class GlobalChanges {
     private void checkRounds(GlobalTable global) {
         SortedMap<Long, String> regions = new TreeMap<>(Map.of(global.round(), global.region()));
         told.forEach((region, description) -> {
-            if (description instanceof PeerAnswer.Replica replica) {
+            if (description instanceof RemoteAnswer.Replica replica) {
                 regions.put(globalOf(replica.table()).round(), region);
             }
         });
@@ -334,15 +335,15 @@ public final class GlobalChanges {
     }
 
     private long generationOf(Replica peer) {
-        PeerAnswer.Description description = told.get(peer.region());
-        if (description instanceof PeerAnswer.Replica replica) {
+        RemoteAnswer.Description description = told.get(peer.region());
+        if (description instanceof RemoteAnswer.Replica replica) {
             return globalOf(SharedTables.checked(replica.table())).generation();
         }
-        if (description instanceof PeerAnswer.Missing
+        if (description instanceof RemoteAnswer.Missing
                 && peer.status() == GlobalTable.Status.CREATING) {
             return 0;
         }
-        throw description instanceof PeerAnswer.Missing
+        throw description instanceof RemoteAnswer.Missing
                 ? ApiException.validation(
                         "The global table cannot be changed while its replica in "
                                 + peer.region()
@@ -356,23 +357,27 @@ public final class GlobalChanges {
      */
     private void deleteIn(Replica replica) {
         ReplicaChange removal = new ReplicaChange.Remove(replica.id());
-        PeerAnswer.Description description = told.get(replica.region());
-        if (description instanceof PeerAnswer.Replica described) {
+        RemoteAnswer.Description description = told.get(replica.region());
+        if (description instanceof RemoteAnswer.Replica described) {
             ReplicaDecisions.checkQuiet(table);
             GlobalTable theirs = globalOf(SharedTables.checked(described.table()));
             if (globalOf(table).isRefusedBy(theirs)) {
                 throw ReplicaRules.refused(context.region());
             }
-            PeerCall.Target target = target(table, replica);
+            RemoteCall.Target target = target(table, replica);
             ask(
                     replica,
                     theirs.intent() == null
-                            ? new PeerCall.DeleteReplica(target)
-                            : new PeerCall.DeleteReplicaOnce(target, context.arrivedAtMillis()),
-                    _ -> note(new ReplicaChange.Mark(replica.id(), GlobalTable.Status.DELETING)));
-        } else if (!(description instanceof PeerAnswer.Missing)
+                            ? new RemoteCall.DeleteReplica(target)
+                            : new RemoteCall.DeleteReplicaOnce(target, context.arrivedAtMillis()),
+                    _ ->
+                            note(
+                                    new ReplicaChange.SetStatus(
+                                            replica.id(), GlobalTable.Status.DELETING)));
+        } else if (!(description instanceof RemoteAnswer.Missing)
                 || (table.isBeingFilled()
-                        && told.values().stream().anyMatch(PeerAnswer.Replica.class::isInstance))) {
+                        && told.values().stream()
+                                .anyMatch(RemoteAnswer.Replica.class::isInstance))) {
             throw ReplicaRules.changing(table);
         } else if (replica.status() == GlobalTable.Status.CREATING) {
             check(
@@ -386,14 +391,14 @@ public final class GlobalChanges {
     }
 
     /** Asks a peer for a change, and goes on with its table. A failure leaves the outcome open. */
-    private void ask(Replica peer, PeerCall.Control call, Consumer<TableDescriptor> then) {
+    private void ask(Replica peer, RemoteCall.Control call, Consumer<TableDescriptor> then) {
         if (context.featureLevel() < FeatureLevel.FAILBACK) {
             send(peer, call, then);
             return;
         }
         long highest = 0;
-        for (PeerAnswer.Description description : told.values()) {
-            if (description instanceof PeerAnswer.Replica replica) {
+        for (RemoteAnswer.Description description : told.values()) {
+            if (description instanceof RemoteAnswer.Replica replica) {
                 highest =
                         Math.max(
                                 highest,
@@ -403,17 +408,17 @@ public final class GlobalChanges {
         }
         ControlPlane.call(
                 context,
-                request(new ReplicaChange.Intend(highest + 1, LinkCodec.digestOf(call))),
+                request(new ReplicaChange.StoreIntent(highest + 1, LinkCodec.digestOf(call))),
                 _ -> send(peer, call, then));
     }
 
-    private void send(Replica peer, PeerCall.Control call, Consumer<TableDescriptor> then) {
+    private void send(Replica peer, RemoteCall.Control call, Consumer<TableDescriptor> then) {
         context.peers()
                 .call(
                         peer.region(),
                         call,
                         description -> {
-                            if (!(description instanceof PeerAnswer.Replica replica)) {
+                            if (!(description instanceof RemoteAnswer.Replica replica)) {
                                 throw ReplicaRules.changing(table);
                             }
                             then.accept(replica.table());

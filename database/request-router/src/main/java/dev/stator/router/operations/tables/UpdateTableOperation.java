@@ -127,7 +127,7 @@ public final class UpdateTableOperation {
                     TableDescriptions descriptions = TableDescriptions.at(context);
                     context.answer(
                             new UpdateTableResponse(
-                                    change instanceof TableChange.Warmth warmth
+                                    change instanceof TableChange.WarmCapacity warmth
                                             ? descriptions.describeWarming(table, contents, warmth)
                                             : descriptions.describe(table, contents)));
                 });
@@ -319,7 +319,7 @@ public final class UpdateTableOperation {
                             update.throughput().warm().orElseThrow(),
                             " for index " + update.indexName()));
         }
-        return new TableChange.Warmth(
+        return new TableChange.WarmCapacity(
                 throughput
                         .warm()
                         .map(asked -> warm(asked, " for table"))

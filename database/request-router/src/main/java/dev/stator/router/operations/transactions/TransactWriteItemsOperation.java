@@ -17,7 +17,7 @@ import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.ExpressionContext;
 import dev.stator.model.expression.ExpressionParser;
 import dev.stator.model.expression.KeyAttributes;
-import dev.stator.model.expression.PayloadCharge;
+import dev.stator.model.expression.PayloadSize;
 import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.validation.ValueRules;
@@ -125,7 +125,7 @@ public final class TransactWriteItemsOperation {
         form.valued("ConditionExpression", action.condition().expression())
                 .check(action.expressionAttributes());
         ExpressionContext placeholders =
-                Placeholders.of(action.expressionAttributes()).tellingSizes();
+                Placeholders.of(action.expressionAttributes()).reportingSizes();
         Optional<UpdateExpression> update =
                 updateExpression.map(text -> ExpressionParser.parseUpdate(text, placeholders));
         Optional<Condition> condition = Conditions.compile(action.condition(), placeholders);
@@ -144,8 +144,8 @@ public final class TransactWriteItemsOperation {
     /** What counts is what was sent, not what is there. */
     private static long payloadBytes(Element element) {
         return ItemSize.of(element.keyed())
-                + element.update().map(PayloadCharge::of).orElse(0L)
-                + element.condition().map(PayloadCharge::of).orElse(0L);
+                + element.update().map(PayloadSize::of).orElse(0L)
+                + element.condition().map(PayloadSize::of).orElse(0L);
     }
 
     private void bind(List<TableDescriptor> tables) {

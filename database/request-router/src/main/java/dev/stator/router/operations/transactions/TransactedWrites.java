@@ -10,7 +10,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.model.error.CancellationReason.Code;
 import dev.stator.model.error.Messages;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.router.operations.capacity.CapacityByTable;
 import dev.stator.router.operations.capacity.CapacityReport;
@@ -136,7 +136,7 @@ public final class TransactedWrites {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < written.size(); i++) {
             BoundWrite write = asked.writes().get(i);
-            Charge charge =
+            ConsumedUnits charge =
                     costs.get(i)
                             .charge(
                                     write.table(),
@@ -152,7 +152,8 @@ public final class TransactedWrites {
     private List<ConsumedCapacity> consumedByRepeating(List<WriteOutcome.Sizes> sizes) {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < sizes.size(); i++) {
-            Charge charge = Charge.ofRepeat(sizes.get(i).beforeBytes(), sizes.get(i).afterBytes());
+            ConsumedUnits charge =
+                    ConsumedUnits.ofRetry(sizes.get(i).beforeBytes(), sizes.get(i).afterBytes());
             consumed.add(CapacityReport.of(asked.writes().get(i).reference(), charge));
         }
         return consumed.report(asked.returnConsumedCapacity());

@@ -6,7 +6,7 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.admin.RegionCall.Outcome;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.GlobalTable.Removal;
-import dev.stator.protocol.globaltables.PeerAnswer.RemovedPage;
+import dev.stator.protocol.globaltables.RemoteAnswer.RemovedPage;
 import dev.stator.protocol.items.KeyVersion;
 import dev.stator.protocol.items.Version;
 import java.util.List;

@@ -12,8 +12,8 @@ import dev.stator.model.admin.ReplicationCall.PeerRegion;
 import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.model.key.KeyRange;
+import dev.stator.protocol.globaltables.InboundLinks;
 import dev.stator.protocol.globaltables.LinkState;
-import dev.stator.protocol.globaltables.Receipts;
 import dev.stator.protocol.globaltables.ReplicaProgress;
 import dev.stator.protocol.globaltables.ReplicaState;
 import dev.stator.protocol.messages.DerivedCodec;
@@ -30,8 +30,8 @@ class ReplicaStateTest {
     private static final Instant TIME = Instant.ofEpochMilli(1_000);
     private static final Optional<ReplicaProgress.Round> ROUND =
             Optional.of(new ReplicaProgress.Round(2, 3, List.of("a", "b")));
-    private static final ReplicaProgress.ToPeer TO_PEER =
-            new ReplicaProgress.ToPeer("b", true, 4, 5, 6, 7, new TreeMap<>(Map.of("a", 8L)), 9);
+    private static final ReplicaProgress.ToRemote TO_PEER =
+            new ReplicaProgress.ToRemote("b", true, 4, 5, 6, 7, new TreeMap<>(Map.of("a", 8L)), 9);
     private static final List<Finding> FINDINGS =
             List.of(
                     new Finding(
@@ -70,7 +70,7 @@ class ReplicaStateTest {
                         new TreeMap<>(Map.of("b", ReplicaProgress.NONE)),
                         List.of("c"),
                         new ReplicatedTable("1", "t", "a", 19, TIME, true, 20, List.of(peer)),
-                        Receipts.NONE);
+                        InboundLinks.NONE);
         AttributeValue stored =
                 ProgressStore.encode(writer -> DerivedCodec.writeReplicaState(writer, state));
         Item item = Item.of(Map.of(ProgressStore.STATE, stored));
@@ -83,10 +83,10 @@ class ReplicaStateTest {
         ReplicaState later =
                 new ReplicaState(
                         progress,
-                        state.heard(),
+                        state.remoteProgress(),
                         state.formerIds(),
                         state.status(),
-                        new Receipts(List.of(new Receipts.Receipt("b", true, 21))));
+                        new InboundLinks(List.of(new InboundLinks.InboundLink("b", true, 21))));
         AttributeValue longer =
                 ProgressStore.encode(writer -> DerivedCodec.writeReplicaState(writer, later));
         assertThat(hex(longer)).isEqualTo(hex(stored) + "01620115");

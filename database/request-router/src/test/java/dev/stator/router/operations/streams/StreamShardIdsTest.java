@@ -9,8 +9,8 @@ import dev.stator.protocol.streams.StreamBounds;
 import dev.stator.protocol.streams.StreamDescriptor;
 import dev.stator.protocol.streams.StreamShard;
 import dev.stator.protocol.streams.StreamShardChoice;
-import dev.stator.protocol.streams.StreamShardLine;
 import dev.stator.protocol.streams.StreamShardName;
+import dev.stator.protocol.streams.StreamShardSequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,10 +26,11 @@ class StreamShardIdsTest {
     private static final StreamDescriptor WHOLE = stream();
 
     private static StreamDescriptor stream() {
-        List<StreamShardLine> lines = new ArrayList<>();
+        List<StreamShardSequence> lines = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             long untilLsn = i == 299 ? StreamBounds.OPEN : 99;
-            StreamShardLine line = StreamShardLine.first(new StreamBounds("1", 1, untilLsn), 1_000);
+            StreamShardSequence line =
+                    StreamShardSequence.first(new StreamBounds("1", 1, untilLsn), 1_000);
             for (int later = 1; later <= i % 3; later++) {
                 line =
                         line.with(
@@ -71,7 +72,7 @@ class StreamShardIdsTest {
         assertThat(page(narrowed, after)).isEqualTo(page(WHOLE, after));
         assertThat(narrowed.bounds())
                 .hasSizeLessThanOrEqualTo(PAGE + 1)
-                .anyMatch(StreamShardLine::isOpen);
+                .anyMatch(StreamShardSequence::isOpen);
     }
 
     @Test

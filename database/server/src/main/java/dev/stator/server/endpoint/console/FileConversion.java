@@ -3,13 +3,13 @@ package dev.stator.server.endpoint.console;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.WarningSink;
 import dev.stator.interchange.csv.CsvColumns;
 import dev.stator.interchange.files.ItemFile;
 import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.JsonWriter;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiException;
 import java.io.ByteArrayInputStream;
@@ -117,9 +117,9 @@ public enum FileConversion {
             change.check(options.key());
             return Optional.of(change);
         } catch (BadRecordException e) {
-            badRows.accept(e.place() + ": " + e.getMessage());
+            badRows.accept(e.position() + ": " + e.getMessage());
         } catch (ApiException e) {
-            badRows.accept(row.place() + ": " + e.error().message());
+            badRows.accept(row.position() + ": " + e.error().message());
         }
         return Optional.empty();
     }
@@ -139,7 +139,7 @@ public enum FileConversion {
         CsvColumns columns = new CsvColumns(options.key().names());
         try (RecordReader items = itemsIn(lines)) {
             for (ItemRecord item = items.next(); item != null; item = items.next()) {
-                if (!columns.see(item.change().attributes())) {
+                if (!columns.add(item.change().attributes())) {
                     throw ApiException.validation(
                             "The items have more than %,d attribute names: export JSON Lines"
                                     .formatted(CsvColumns.COLUMNS_MAX));
@@ -153,11 +153,11 @@ public enum FileConversion {
 
     private static RecordReader itemsIn(Bytes lines) {
         return new JsonLinesReader(
-                new ByteArrayInputStream(lines.unsafeArray()), "items", PlainTypes.NONE);
+                new ByteArrayInputStream(lines.unsafeArray()), "items", TypeOverrides.NONE);
     }
 
     /** Keeps the first messages, and counts all. */
-    private static final class Messages implements Notes {
+    private static final class Messages implements WarningSink {
         private final List<String> first = new ArrayList<>();
         private long count;
 

@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.console;
 import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.files.ItemFile;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
@@ -67,7 +67,7 @@ record ReadingOptions(String fileName, KeySchema key, ItemFile.Options file) {
                         null,
                         encoding.isEmpty() ? null : Charset.forName(encoding),
                         new CsvOptions(null, List.of(), types, key.names(), decimalComma),
-                        new PlainTypes(named(asked, CellType.S), named(asked, CellType.N)),
+                        new TypeOverrides(named(asked, CellType.S), named(asked, CellType.N)),
                         json.path("Table").asString("")));
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint.http;
 
-import dev.stator.protocol.admission.Company;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.admission.Contention;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.router.admission.RequestKind;
 import dev.stator.router.admission.WaitingRequests;
 import io.netty.channel.EventLoop;
@@ -27,7 +27,7 @@ final class AccountTurns {
     }
 
     private final EventLoop loop;
-    private final Company company = new Company();
+    private final Contention company = new Contention();
     private final WaitingRequests<Taker> waiting;
     private final Runnable slice = this::slice;
     private boolean isSliceDue;
@@ -41,8 +41,8 @@ final class AccountTurns {
 
     /** Takes note of a request whose signature may have been verified. */
     void see(Sender sender, long nowNanos) {
-        if (sender.isVerified() && sender.account() != Waiter.PROBES) {
-            company.see(sender.account(), nowNanos);
+        if (sender.isVerified() && sender.account() != Tenant.PROBES) {
+            company.onUse(sender.account(), nowNanos);
         }
     }
 

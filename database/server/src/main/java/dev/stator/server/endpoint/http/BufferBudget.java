@@ -1,13 +1,13 @@
 package dev.stator.server.endpoint.http;
 
-import dev.stator.protocol.admission.Shares;
+import dev.stator.protocol.admission.FairShares;
 import dev.stator.protocol.admission.TrackedAccounts;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The bytes that requests and responses may take up in memory, of all connections together.
- * Accounts share them by {@link Shares}. Shared by all threads.
+ * Accounts share them by {@link FairShares}. Shared by all threads.
  *
  * <p>A body, a reservation or a response is one holding, and is given back whole. Small holdings
  * have some room beyond the bound, so large ones cannot keep them out.
@@ -20,7 +20,7 @@ final class BufferBudget {
 
     private static final int SMALL_BYTES_MAX = 64 << 10;
 
-    private final Shares shares;
+    private final FairShares shares;
     private final AtomicLong usedBytes = new AtomicLong();
 
     /** The part of the used bytes that is in large holdings. */
@@ -31,7 +31,7 @@ final class BufferBudget {
             new TrackedAccounts<>(_ -> new Part(), part -> part.heldBytes.sum() == 0);
 
     BufferBudget(long maxBytes) {
-        this.shares = new Shares(maxBytes);
+        this.shares = new FairShares(maxBytes);
     }
 
     /** What one account holds of the budget. */

@@ -6,9 +6,9 @@ import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.items.VersionedItem;
-import dev.stator.protocol.items.Waiter;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.router.operations.globaltables.PeerRequest;
 import dev.stator.router.operations.globaltables.PeerResponse;
@@ -39,7 +39,7 @@ import java.util.Optional;
  */
 final class LinkDoor implements ClientProtocol {
     /** The accounts of peers lie above those of clients, jobs and probes. */
-    private static final long FIRST_ACCOUNT = 2 * Waiter.JOBS;
+    private static final long FIRST_ACCOUNT = 2 * Tenant.JOBS;
 
     /** About what a call takes once it is decoded: a multiple of its bytes, and each value. */
     private static final long DECODED_FACTOR = 4;
@@ -86,7 +86,7 @@ final class LinkDoor implements ClientProtocol {
         }
 
         /** Returns who makes the call, or throws if its account is not the peer's. */
-        CallerIdentity callerOf(PeerCall<?> call) {
+        CallerIdentity callerOf(RemoteCall<?> call) {
             if (!peer.allows().test(call.target().accountId())) {
                 throw new ApiException(
                         new ApiError.AccessDenied(
@@ -141,7 +141,7 @@ final class LinkDoor implements ClientProtocol {
         exchange.sender().verified(reply.account());
         exchange.respondsIn(reply);
         try {
-            PeerCall<?> read = decode(body, exchange.reservation(), exchange.memory().maxBytes());
+            RemoteCall<?> read = decode(body, exchange.reservation(), exchange.memory().maxBytes());
             ApiCall call =
                     new ApiCall(
                             new PeerRequest(reply.key().fromRegion(), read),
@@ -198,14 +198,14 @@ final class LinkDoor implements ClientProtocol {
     }
 
     /** No call takes the entire budget, so that any valid one can be served. */
-    static PeerCall<?> decode(Body body, Reservation memory, long budgetBytes)
+    static RemoteCall<?> decode(Body body, Reservation memory, long budgetBytes)
             throws LinkCodec.UnreadableCall {
         take(memory, Math.min(DECODED_FACTOR * body.length(), budgetBytes / 4));
-        PeerCall<?> call =
+        RemoteCall<?> call =
                 LinkCodec.decodeCall(
                         Arrays.copyOfRange(
                                 body.bytes(), body.offset(), body.offset() + body.length()));
-        if (call instanceof PeerCall.ApplyWrites writes) {
+        if (call instanceof RemoteCall.ApplyWrites writes) {
             long values = writes.items().stream().mapToLong(LinkDoor::valuesOf).sum();
             take(memory, Math.min(VALUE_BYTES * values, budgetBytes / 2));
         }

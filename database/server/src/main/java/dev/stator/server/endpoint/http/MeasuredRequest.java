@@ -5,7 +5,7 @@ import dev.stator.api.shapes.StatementText;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.protocol.availability.Subject;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.statements.BatchExecuteStatementRequest;
@@ -102,7 +102,7 @@ final class MeasuredRequest {
         request = null;
         if ((read == null && outcome != RequestOutcome.FAILED)
                 || operation.isForOperators()
-                || (account.isEmpty() && claimedAccount == Waiter.PROBES)
+                || (account.isEmpty() && claimedAccount == Tenant.PROBES)
                 || isOfCanary()) {
             return;
         }

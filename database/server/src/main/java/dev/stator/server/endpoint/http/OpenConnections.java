@@ -1,6 +1,6 @@
 package dev.stator.server.endpoint.http;
 
-import dev.stator.protocol.admission.Shares;
+import dev.stator.protocol.admission.FairShares;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
  * connection of the account that has the most is evicted. Connections that have shown no account
  * count as those of one.
  *
- * <p>An evicted connection may finish its requests, in the reserve of {@link Shares}. Once half of
- * the reserve is taken, the connection that was evicted first is cut off. A new connection is
+ * <p>An evicted connection may finish its requests, in the reserve of {@link FairShares}. Once half
+ * of the reserve is taken, the connection that was evicted first is cut off. A new connection is
  * closed at once only if the event loops do not keep up with that.
  */
 final class OpenConnections {
-    private final Shares shares;
+    private final FairShares shares;
 
     /** The connections that are not evicted; the oldest of an account come first. */
     private final Map<Long, SequencedSet<HttpConnection>> byAccount = new HashMap<>();
@@ -34,7 +34,7 @@ final class OpenConnections {
     private int open;
 
     OpenConnections(int max) {
-        this.shares = new Shares(max);
+        this.shares = new FairShares(max);
     }
 
     /** Counts one more, if there may be one more. */

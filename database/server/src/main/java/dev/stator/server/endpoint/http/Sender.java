@@ -1,6 +1,6 @@
 package dev.stator.server.endpoint.http;
 
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.server.security.sts.Sessions;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -64,7 +64,7 @@ final class Sender {
                         ? UNKNOWN
                         : accountOfKey
                                 .apply(header.substring(start + CREDENTIAL.length(), end))
-                                .map(Waiter::accountOf)
+                                .map(Tenant::accountOf)
                                 .orElse(UNKNOWN);
         isVerified = false;
         memory = budget.of(~account);
@@ -87,7 +87,7 @@ final class Sender {
     void verified(String accountId) {
         if (!isVerified) {
             isVerified = true;
-            account = Waiter.accountOf(accountId);
+            account = Tenant.accountOf(accountId);
             memory = budget.of(account);
             onVerified.accept(account);
         }

@@ -201,7 +201,7 @@ final class BackupsCodec {
         Optional<String> warning =
                 switch (backup.state()) {
                     case Backup.Lost lost -> Optional.of("it is lost: " + lost.cause());
-                    case Backup.GivenUp given ->
+                    case Backup.LossAccepted given ->
                             Optional.of("an operator has accepted its loss: " + given.cause());
                     case Backup.Creating _, Backup.Available _, Backup.Failed _ ->
                             backup.shortfall();

@@ -7,12 +7,12 @@ import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
 import dev.stator.protocol.importexport.BucketPath;
 import dev.stator.protocol.importexport.ExportFilter;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
-import dev.stator.protocol.importexport.TransferSpec.ExportType;
-import dev.stator.protocol.importexport.TransferSpec.Format;
-import dev.stator.protocol.importexport.TransferSpec.SseAlgorithm;
-import dev.stator.protocol.importexport.TransferSpec.View;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
+import dev.stator.protocol.importexport.ImportExportSpec.ExportType;
+import dev.stator.protocol.importexport.ImportExportSpec.Format;
+import dev.stator.protocol.importexport.ImportExportSpec.SseAlgorithm;
+import dev.stator.protocol.importexport.ImportExportSpec.View;
 import dev.stator.router.operations.backups.ExportTableToPointInTimeRequest;
 import dev.stator.server.endpoint.json.RequestReader.Position;
 import java.util.List;
@@ -107,14 +107,14 @@ final class ExportCodec {
             return new ExportTableToPointInTimeRequest(
                     tableArn,
                     Optional.ofNullable(token),
-                    new TransferSpec.Export(
+                    new ImportExportSpec.Export(
                             path,
                             format,
                             type.isPresent(),
                             Optional.ofNullable(hasIncrement ? toMillis : atMillis),
                             Optional.ofNullable(fromMillis)
-                                    .map(from -> new TransferSpec.Increment(from, view)),
-                            new TransferSpec.Sse(sse, Optional.ofNullable(keyId)),
+                                    .map(from -> new ImportExportSpec.Increment(from, view)),
+                            new ImportExportSpec.Sse(sse, Optional.ofNullable(keyId)),
                             filter));
         }
 
@@ -174,12 +174,12 @@ final class ExportCodec {
         out.writeStringProperty("ExportArn", response.arn());
         out.writeStringProperty("ExportStatus", response.transfer().outcome().status().name());
         out.writeStringProperty(
-                "ExportType", ((TransferSpec.Export) response.transfer().spec()).type().name());
+                "ExportType", ((ImportExportSpec.Export) response.transfer().spec()).type().name());
     }
 
     /** Writes the members that only the description of an export has. */
-    static void write(TransferResponse response, TransferSpec.Export spec, JsonGenerator out) {
-        Transfer export = response.transfer();
+    static void write(TransferResponse response, ImportExportSpec.Export spec, JsonGenerator out) {
+        ImportExport export = response.transfer();
         out.writeStringProperty("ExportArn", response.arn());
         out.writeStringProperty("ExportStatus", export.outcome().status().name());
         out.writeStringProperty("ExportFormat", spec.format().name());
@@ -205,7 +205,7 @@ final class ExportCodec {
         if (!spec.filter().equals(ExportFilter.NONE)) {
             write(spec.filter(), out);
         }
-        if (export.outcome().status() == Transfer.Status.COMPLETED) {
+        if (export.outcome().status() == ImportExport.Status.COMPLETED) {
             out.writeNumberProperty("BilledSizeBytes", export.outcome().counts().sizeBytes());
             out.writeNumberProperty("ItemCount", export.outcome().counts().items());
             out.writeStringProperty(

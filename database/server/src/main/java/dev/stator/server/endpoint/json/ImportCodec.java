@@ -10,10 +10,10 @@ import dev.stator.api.shapes.VectorIndex;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;
 import dev.stator.protocol.importexport.BucketPath;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
-import dev.stator.protocol.importexport.TransferSpec.Compression;
-import dev.stator.protocol.importexport.TransferSpec.Format;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
+import dev.stator.protocol.importexport.ImportExportSpec.Compression;
+import dev.stator.protocol.importexport.ImportExportSpec.Format;
 import dev.stator.router.operations.backups.ImportTableRequest;
 import dev.stator.router.operations.tables.CreateTableRequest;
 import dev.stator.server.endpoint.json.RequestReader.Position;
@@ -159,7 +159,7 @@ final class ImportCodec {
             return new ImportTableRequest(
                     Objects.requireNonNull(table),
                     Optional.ofNullable(token),
-                    new TransferSpec.Import(
+                    new ImportExportSpec.Import(
                             Objects.requireNonNull(path),
                             Objects.requireNonNull(format),
                             compression,
@@ -242,7 +242,7 @@ final class ImportCodec {
      * ones.
      */
     static void writeSummary(TransferResponse response, JsonGenerator out) {
-        TransferSpec spec = response.transfer().spec();
+        ImportExportSpec spec = response.transfer().spec();
         out.writeStringProperty("ImportArn", response.arn());
         out.writeStringProperty("ImportStatus", response.transfer().outcome().status().name());
         out.writeStringProperty("InputFormat", spec.format().name());
@@ -256,7 +256,7 @@ final class ImportCodec {
     }
 
     /** Writes the members that only the description of an import has. */
-    static void write(TransferResponse response, TransferSpec.Import spec, JsonGenerator out) {
+    static void write(TransferResponse response, ImportExportSpec.Import spec, JsonGenerator out) {
         writeSummary(response, out);
         out.writeStringProperty("InputCompressionType", spec.compression().name());
         if (spec.delimiter().isPresent() || !spec.headers().isEmpty()) {
@@ -270,7 +270,7 @@ final class ImportCodec {
             out.writeEndObject();
         }
         TableDescriptionWriter.writeCreationParameters(response.table(), spec.tableKeyId(), out);
-        Transfer.Counts counts = response.transfer().outcome().counts();
+        ImportExport.Counts counts = response.transfer().outcome().counts();
         out.writeNumberProperty("ErrorCount", counts.errors());
         out.writeNumberProperty("ImportedItemCount", counts.items());
         out.writeNumberProperty("ProcessedItemCount", counts.items() + counts.errors());

@@ -33,7 +33,7 @@ import dev.stator.api.shapes.TransferResponse;
 import dev.stator.api.shapes.UnbuiltResponse;
 import dev.stator.api.shapes.UpdateItemResponse;
 import dev.stator.api.shapes.UpdateTableResponse;
-import dev.stator.protocol.importexport.TransferSpec.Kind;
+import dev.stator.protocol.importexport.ImportExportSpec.Kind;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.admin.OperatorResponse;
 import dev.stator.router.operations.backups.BackupRequest;

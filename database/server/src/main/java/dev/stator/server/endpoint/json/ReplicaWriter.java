@@ -18,7 +18,7 @@ final class ReplicaWriter {
         out.writeStringProperty(SETTINGS_MODE, WITH_OVERRIDES);
         out.writeStringProperty("GlobalTableVersion", "2019.11.21");
         out.writeArrayPropertyStart("Replicas");
-        for (GlobalTable.Replica replica : global.peers()) {
+        for (GlobalTable.Replica replica : global.remotes()) {
             out.writeStartObject();
             out.writeStringProperty("RegionName", replica.region());
             writeStatus(replica, global.generation(), out);

@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint.json;
 
+import dev.stator.interchange.json.BooleanStrings;
 import dev.stator.interchange.json.Json;
-import dev.stator.interchange.json.TruthWords;
 import dev.stator.model.Bytes;
 import dev.stator.model.NumberList;
 import dev.stator.model.Utf8;
@@ -284,7 +284,7 @@ final class RequestReader {
     }
 
     private boolean boolWord(String word) {
-        return TruthWords.valueOf(word)
+        return BooleanStrings.valueOf(word)
                 .orElseThrow(() -> typeError("Unexpected token received from parser"));
     }
 

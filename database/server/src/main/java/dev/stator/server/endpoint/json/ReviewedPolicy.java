@@ -2,8 +2,8 @@ package dev.stator.server.endpoint.json;
 
 import dev.stator.api.catalogue.IamAction;
 import dev.stator.api.catalogue.Operation;
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import dev.stator.model.policy.PolicyReview;
 import java.util.List;
 import java.util.function.Function;
@@ -32,8 +32,10 @@ public record ReviewedPolicy(Policy policy, PolicyReview review, Function<Object
         return new ReviewedPolicy(policy, PolicyReview.of(document, scope), places);
     }
 
-    /** See {@link PolicyReview#among}. */
-    public List<Mistake> mistakes(PolicyReview.Known known) {
-        return review.among(known).stream().map(it -> it.in(places.apply(it.value()))).toList();
+    /** See {@link PolicyReview#mistakesFor}. */
+    public List<PolicyMistake> mistakes(PolicyReview.KnownPrincipals known) {
+        return review.mistakesFor(known).stream()
+                .map(it -> it.in(places.apply(it.value())))
+                .toList();
     }
 }

@@ -165,7 +165,7 @@ final class SearchVectorsCodec {
                         out.writeName(name);
                         if (name.equals(response.vectorAttribute())
                                 && value instanceof AttributeValue.B(Bytes packed)) {
-                            writeVector(Vectors.unpack(packed), response.dimensions(), out);
+                            writeVector(Vectors.decode(packed), response.dimensions(), out);
                         } else {
                             ItemWriter.writeValue(value, out);
                         }

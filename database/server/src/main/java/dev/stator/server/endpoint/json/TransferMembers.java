@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint.json;
 
 import dev.stator.protocol.importexport.BucketPath;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.router.operations.backups.DescribeTransferRequest;
 import java.util.Objects;
 import java.util.Optional;
@@ -90,8 +90,8 @@ final class TransferMembers {
                 Optional.ofNullable(prefix));
     }
 
-    static DescribeTransferRequest readDescribe(TransferSpec.Kind kind, RequestReader in) {
-        String name = kind == TransferSpec.Kind.EXPORT ? "ExportArn" : "ImportArn";
+    static DescribeTransferRequest readDescribe(ImportExportSpec.Kind kind, RequestReader in) {
+        String name = kind == ImportExportSpec.Kind.EXPORT ? "ExportArn" : "ImportArn";
         String arn = null;
         in.beginRequest();
         String member;

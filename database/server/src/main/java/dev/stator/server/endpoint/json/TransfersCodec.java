@@ -2,8 +2,8 @@ package dev.stator.server.endpoint.json;
 
 import dev.stator.api.shapes.ListTransfersResponse;
 import dev.stator.api.shapes.TransferResponse;
-import dev.stator.protocol.importexport.Transfer;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.router.operations.backups.ListTransfersRequest;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -20,8 +20,8 @@ final class TransfersCodec {
 
     private TransfersCodec() {}
 
-    static ListTransfersRequest readList(TransferSpec.Kind kind, RequestReader in) {
-        String limitName = kind == TransferSpec.Kind.EXPORT ? "MaxResults" : "PageSize";
+    static ListTransfersRequest readList(ImportExportSpec.Kind kind, RequestReader in) {
+        String limitName = kind == ImportExportSpec.Kind.EXPORT ? "MaxResults" : "PageSize";
         String tableArn = null;
         String token = null;
         int limit = PAGE_MAX;
@@ -42,7 +42,7 @@ final class TransfersCodec {
         Violations violations = new Violations();
         TABLE_ARN.check(tableArn, violations);
         new NumberMember(UnbuiltShapes.lowerFirst(limitName), 1, PAGE_MAX).check(limit, violations);
-        if (token != null && kind == TransferSpec.Kind.IMPORT) {
+        if (token != null && kind == ImportExportSpec.Kind.IMPORT) {
             boolean matches =
                     token.length() % TOKEN_GROUP == 0 && IMPORT_TOKEN.matcher(token).matches();
             TransferMembers.checkForm(matches, token, "nextToken", "([0-9a-f]{16})+", violations);
@@ -54,7 +54,7 @@ final class TransfersCodec {
     }
 
     static void write(ListTransfersResponse response, JsonGenerator out) {
-        boolean isExport = response.kind() == TransferSpec.Kind.EXPORT;
+        boolean isExport = response.kind() == ImportExportSpec.Kind.EXPORT;
         out.writeArrayPropertyStart(isExport ? "ExportSummaries" : "ImportSummaryList");
         for (TransferResponse each : response.transfers()) {
             out.writeStartObject();
@@ -71,20 +71,20 @@ final class TransfersCodec {
     }
 
     private static void beginImport(
-            TransferResponse response, TransferSpec.Import spec, JsonGenerator out) {
+            TransferResponse response, ImportExportSpec.Import spec, JsonGenerator out) {
         out.writeObjectPropertyStart("ImportTableDescription");
         ImportCodec.write(response, spec, out);
     }
 
     static void write(TransferResponse response, JsonGenerator out) {
-        Transfer transfer = response.transfer();
+        ImportExport transfer = response.transfer();
         switch (transfer.spec()) {
-            case TransferSpec.Export export -> {
+            case ImportExportSpec.Export export -> {
                 out.writeObjectPropertyStart("ExportDescription");
                 ExportCodec.write(response, export, out);
             }
-            case TransferSpec.Import load -> beginImport(response, load, out);
-            case TransferSpec.ObjectImport(var load) -> beginImport(response, load, out);
+            case ImportExportSpec.Import load -> beginImport(response, load, out);
+            case ImportExportSpec.ObjectImport(var load) -> beginImport(response, load, out);
         }
         out.writeStringProperty("ClientToken", transfer.clientToken());
         StringsWriter.writeOptional("TableId", response.table().tableId(), out);
@@ -99,7 +99,7 @@ final class TransfersCodec {
     }
 
     private static void writeTableAndTimes(TransferResponse response, JsonGenerator out) {
-        Transfer transfer = response.transfer();
+        ImportExport transfer = response.transfer();
         StringsWriter.writeOptional("TableArn", response.table().tableArn(), out);
         StringsWriter.writeTime("StartTime", transfer.startedMillis(), out);
         if (transfer.hasEnded()) {

@@ -1,8 +1,8 @@
 package dev.stator.server.monitoring.availability;
 
 import dev.stator.protocol.alarms.Alarm;
-import dev.stator.protocol.alarms.AlarmBook;
 import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.AlarmRegistry;
 import dev.stator.protocol.alarms.BurnRates;
 import dev.stator.protocol.alarms.Condition;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ public final class Alarms {
     private final Measures measures;
     private final List<Supplier<List<Condition>>> sources = new CopyOnWriteArrayList<>();
     private final BurnRates burnRates = new BurnRates();
-    private final AlarmBook book = new AlarmBook();
+    private final AlarmRegistry book = new AlarmRegistry();
     private final Thread thread = Thread.ofVirtual().name("alarms").unstarted(this::run);
     private final Deque<Sample> held = new ArrayDeque<>();
     private final AtomicBoolean hasFailedOver = new AtomicBoolean();
@@ -117,7 +117,7 @@ public final class Alarms {
     /** Leaves out the seconds around a failover, and around this node's return from a silence. */
     private List<Condition> burning(List<Condition> conditions, long second) {
         for (Condition each : conditions) {
-            if (each.kind() == AlarmKind.NODE_WAS_SILENT && !each.message().equals(ownSilence)) {
+            if (each.kind() == AlarmKind.NODE_HAD_OUTAGE && !each.message().equals(ownSilence)) {
                 ownSilence = each.message();
                 returnSecond = second;
             }

@@ -3,7 +3,7 @@ package dev.stator.server.monitoring.availability;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.availability.HistoryQuery;
 import dev.stator.protocol.availability.NodeHistory;
-import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Outage;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.DiskFile;
@@ -58,12 +58,12 @@ final class History {
     private final Run run;
     private final Map<Subject.Kind, CountSeries> series = new EnumMap<>(Subject.Kind.class);
     private final RecordFiles silences;
-    private Optional<Silence> lastFault = Optional.empty();
+    private Optional<Outage> lastFault = Optional.empty();
 
     /** The latest silence, while the files have only a shorter form of it. */
-    private Optional<Silence> unwritten = Optional.empty();
+    private Optional<Outage> unwritten = Optional.empty();
 
-    private Silence written = new Silence(0, 0, Silence.Cause.ABSENT);
+    private Outage written = new Outage(0, 0, Outage.Cause.ABSENT);
     private boolean hasPulseFile;
     private Optional<IOException> pulseFailure = Optional.empty();
 
@@ -90,19 +90,19 @@ final class History {
         beat(nowMillis, false);
     }
 
-    private Silence silenceBefore(long nowMillis) {
+    private Outage silenceBefore(long nowMillis) {
         Pulse last = readPulse().orElse(null);
         long known = last == null ? 0 : last.incarnation;
         boolean isUnmeasured = run.mayFollowOlder && run.incarnation > known + 1;
         if (last == null) {
             long second = files().mapToLong(RecordFiles::lastSecond).max().orElse(0);
-            return new Silence(
+            return new Outage(
                     second == 0 ? 0 : TimeUnit.SECONDS.toMillis(second + 1),
                     nowMillis,
-                    isUnmeasured || second > 0 ? Silence.Cause.UNMEASURED : Silence.Cause.ABSENT);
+                    isUnmeasured || second > 0 ? Outage.Cause.UNMEASURED : Outage.Cause.ABSENT);
         }
-        Silence.Cause ended = last.isStop ? Silence.Cause.STOPPED : Silence.Cause.DIED;
-        return new Silence(last.millis, nowMillis, isUnmeasured ? Silence.Cause.UNMEASURED : ended);
+        Outage.Cause ended = last.isStop ? Outage.Cause.STOPPED : Outage.Cause.DIED;
+        return new Outage(last.millis, nowMillis, isUnmeasured ? Outage.Cause.UNMEASURED : ended);
     }
 
     private Optional<Pulse> readPulse() {
@@ -148,10 +148,10 @@ final class History {
     }
 
     /** A silence is filed under the second in which it ends. */
-    private void record(Silence silence) {
+    private void record(Outage silence) {
         long millis = silence.toMillis() - silence.fromMillis();
-        if (silence.cause() == Silence.Cause.DIED
-                || (silence.cause() == Silence.Cause.FROZEN && millis >= GRAVE_FREEZE_MILLIS)) {
+        if (silence.cause() == Outage.Cause.DIED
+                || (silence.cause() == Outage.Cause.FROZEN && millis >= GRAVE_FREEZE_MILLIS)) {
             lastFault = Optional.of(silence);
         }
         if (silence.beginning().equals(written.beginning())) {
@@ -162,7 +162,7 @@ final class History {
         }
     }
 
-    private void write(Silence silence) {
+    private void write(Outage silence) {
         BinaryWriter content = new BinaryWriter();
         silence.write(content);
         silences.append(secondOf(silence.toMillis()), content.toByteArray());
@@ -202,7 +202,7 @@ final class History {
     }
 
     /** Returns the latest death or long freeze that this run has recorded. */
-    Optional<Silence> lastFault() {
+    Optional<Outage> lastFault() {
         return lastFault;
     }
 
@@ -230,7 +230,7 @@ final class History {
                                         (second, content) -> answer.add(kind, second, content)));
             }
         }
-        missed.forEach(each -> answer.cutBefore(each.cutBeforeSecond()));
+        missed.forEach(each -> answer.markIncompleteBefore(each.cutBeforeSecond()));
         if (missed.stream().anyMatch(RecordFiles.Missed::isDamaged)) {
             answer.damaged();
         }
@@ -238,7 +238,7 @@ final class History {
     }
 
     private RecordFiles.Missed readSilences(HistoryQuery query, NodeHistory answer) {
-        Map<Silence, Silence> longest = new LinkedHashMap<>();
+        Map<Outage, Outage> longest = new LinkedHashMap<>();
         unwritten.ifPresent(silence -> longest.put(silence.beginning(), silence));
         RecordFiles.Missed missed =
                 silences.read(
@@ -246,7 +246,7 @@ final class History {
                         Long.MAX_VALUE,
                         () -> longest.size() <= SILENCES_MAX,
                         (_, content) -> {
-                            Silence silence = Silence.read(content);
+                            Outage silence = Outage.read(content);
                             if (secondOf(silence.fromMillis()) < query.toSecond()) {
                                 longest.merge(
                                         silence.beginning(),
@@ -254,11 +254,11 @@ final class History {
                                         (a, b) -> a.toMillis() < b.toMillis() ? b : a);
                             }
                         });
-        List<Silence> found = new ArrayList<>(longest.values());
-        found.sort(Comparator.comparingLong(Silence::fromMillis));
+        List<Outage> found = new ArrayList<>(longest.values());
+        found.sort(Comparator.comparingLong(Outage::fromMillis));
         int first = Math.max(0, found.size() - SILENCES_MAX);
         if (first > 0) {
-            answer.cutBefore(secondOf(found.get(first).fromMillis()));
+            answer.markIncompleteBefore(secondOf(found.get(first).fromMillis()));
         }
         found.subList(first, found.size()).forEach(answer::add);
         return missed;

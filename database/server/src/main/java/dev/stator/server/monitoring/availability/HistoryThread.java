@@ -6,7 +6,7 @@ import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.protocol.availability.HistoryQuery;
 import dev.stator.protocol.availability.NodeHistory;
-import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Outage;
 import dev.stator.server.startup.launch.StartFailures;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.FileDisk;
@@ -60,7 +60,7 @@ final class HistoryThread implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile Optional<IOException> openFailure = Optional.empty();
     private volatile Optional<IOException> writeFailure = Optional.empty();
-    private volatile Optional<Silence> lastFault = Optional.empty();
+    private volatile Optional<Outage> lastFault = Optional.empty();
 
     HistoryThread(String node, Measures measures) {
         this.node = node;
@@ -136,11 +136,11 @@ final class HistoryThread implements AutoCloseable {
                 queries.offer(history -> {
                     NodeHistory answer =
                             history.read(query, node, () -> System.nanoTime() - deadlineNanos < 0);
-                    unheardSinceMillis.forEach(answer::hasNotHeard);
+                    unheardSinceMillis.forEach(answer::addUnreachable);
                     long nowMillis = System.currentTimeMillis();
                     long servedMillis = measures.servedUntilMillis(nowMillis);
                     if (servedMillis < nowMillis) {
-                        answer.add(new Silence(servedMillis, nowMillis, Silence.Cause.FROZEN));
+                        answer.add(new Outage(servedMillis, nowMillis, Outage.Cause.FROZEN));
                     }
                     reply.accept(new AdminResponse.History(answer.encode()));
                 });
@@ -156,7 +156,7 @@ final class HistoryThread implements AutoCloseable {
                         Math.abs(System.currentTimeMillis() - fault.toMillis()) < FAULT_MILLIS)
                 .map(fault ->
                         new Condition(
-                                AlarmKind.NODE_WAS_SILENT,
+                                AlarmKind.NODE_HAD_OUTAGE,
                                 "",
                                 "the node gave no answers for %d s from %s: %s"
                                         .formatted(
@@ -164,7 +164,7 @@ final class HistoryThread implements AutoCloseable {
                                                         fault.toMillis() - fault.fromMillis()),
                                                 Instant.ofEpochMilli(fault.fromMillis())
                                                         .truncatedTo(ChronoUnit.SECONDS),
-                                                fault.cause() == Silence.Cause.DIED
+                                                fault.cause() == Outage.Cause.DIED
                                                         ? "it was killed, or its machine failed"
                                                         : "it was frozen")))
                 .stream()

@@ -1,8 +1,8 @@
 package dev.stator.server.monitoring.availability;
 
 import dev.stator.model.error.ThrottlingReason.Access;
-import dev.stator.protocol.availability.Counts;
-import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Outage;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.protocol.availability.SubjectCounts;
 import dev.stator.router.metering.RequestOutcome;
@@ -30,7 +30,7 @@ public final class LoopCounts {
 
     private static final class Slot {
         private final Subject subject;
-        private final Counts counts = new Counts();
+        private final RequestCounts counts = new RequestCounts();
         private boolean isUsed;
 
         Slot(Subject subject) {
@@ -102,7 +102,7 @@ public final class LoopCounts {
     /** Hands the counts over. The loop calls it every {@link #TICK_MILLIS}. */
     public void tick(Measures measures, long nowMillis) {
         if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
-            measures.add(new Silence(tickMillis, nowMillis, Silence.Cause.FROZEN));
+            measures.add(new Outage(tickMillis, nowMillis, Outage.Cause.FROZEN));
         }
         tickMillis = nowMillis;
         measures.ticked(this, nowMillis);
@@ -111,7 +111,7 @@ public final class LoopCounts {
                 .handOver((subject, counts) -> measures.addOfAccount(subject, counts, nowMillis));
     }
 
-    private void handOver(BiConsumer<Subject, Counts> taker) {
+    private void handOver(BiConsumer<Subject, RequestCounts> taker) {
         for (Slot slot : counted) {
             taker.accept(slot.subject, slot.counts);
             slot.counts.clear();

@@ -1,8 +1,8 @@
 package dev.stator.server.monitoring.availability;
 
 import dev.stator.model.error.ThrottlingReason.Access;
-import dev.stator.protocol.availability.Counts;
-import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Outage;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.protocol.availability.SubjectCounts;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class Measures {
     private static final int WAITING_SILENCES_MAX = 100;
 
     /** What the history has not taken yet. */
-    record Batch(List<Sample> samples, List<Silence> silences) {
+    record Batch(List<Sample> samples, List<Outage> silences) {
         Batch() {
             this(new ArrayList<>(), new ArrayList<>());
         }
@@ -38,7 +38,7 @@ public final class Measures {
     private Batch forHistory = new Batch();
     private int waitingSubjects;
     private Sample forAlarms = new Sample(0);
-    private final Map<Subject.Kind, Counts> totals = new EnumMap<>(Subject.Kind.class);
+    private final Map<Subject.Kind, RequestCounts> totals = new EnumMap<>(Subject.Kind.class);
     private final Map<String, Set<String>> applications = new HashMap<>();
     private long applicationsDay;
     private final Map<LoopCounts, Long> tickMillis = new HashMap<>();
@@ -49,7 +49,7 @@ public final class Measures {
             throw new IllegalArgumentException(failed + " failed of " + requests + " requests");
         }
         if (requests > 0) {
-            Counts counts = new Counts();
+            RequestCounts counts = new RequestCounts();
             counts.of(access).add(requests, failed, 0, nanosEach);
             long nowMillis = System.currentTimeMillis();
             add(withinBound(subject, nowMillis), counts, nowMillis);
@@ -74,13 +74,13 @@ public final class Measures {
                 : Subject.application(subject.account(), subject.kind().others().name());
     }
 
-    public synchronized void add(Subject subject, Counts counts, long nowMillis) {
+    public synchronized void add(Subject subject, RequestCounts counts, long nowMillis) {
         forAlarms.add(subject, counts);
         record(subject, counts, nowMillis);
     }
 
     /** The history has these failures like others, and the alarms have them by account. */
-    synchronized void addOfAccount(Subject subject, Counts counts, long nowMillis) {
+    synchronized void addOfAccount(Subject subject, RequestCounts counts, long nowMillis) {
         if (subject.isAccount()) {
             forAlarms.add(subject, counts);
         } else {
@@ -89,7 +89,7 @@ public final class Measures {
     }
 
     /** Takes counts that raise no alarm. */
-    public synchronized void record(Subject subject, Counts counts, long nowMillis) {
+    public synchronized void record(Subject subject, RequestCounts counts, long nowMillis) {
         long second = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
         List<Sample> samples = forHistory.samples();
         if (samples.isEmpty()) {
@@ -99,12 +99,12 @@ public final class Measures {
             samples.add(new Sample(second));
         }
         samples.getLast().add(subject, counts);
-        totals.computeIfAbsent(subject.kind(), _ -> new Counts()).add(counts);
+        totals.computeIfAbsent(subject.kind(), _ -> new RequestCounts()).add(counts);
     }
 
     /** Takes a silence, or the longer form of one that lasts. */
-    public synchronized void add(Silence silence) {
-        List<Silence> silences = forHistory.silences();
+    public synchronized void add(Outage silence) {
+        List<Outage> silences = forHistory.silences();
         silences.removeIf(known -> known.beginning().equals(silence.beginning()));
         if (silences.size() < WAITING_SILENCES_MAX) {
             silences.add(silence);
@@ -138,9 +138,9 @@ public final class Measures {
     }
 
     /** Returns all that was counted for a kind since the process started. */
-    public synchronized Counts total(Subject.Kind kind) {
-        Counts copy = new Counts();
-        copy.add(totals.getOrDefault(kind, new Counts()));
+    public synchronized RequestCounts total(Subject.Kind kind) {
+        RequestCounts copy = new RequestCounts();
+        copy.add(totals.getOrDefault(kind, new RequestCounts()));
         return copy;
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.server.monitoring.availability;
 
-import dev.stator.protocol.availability.Counts;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.protocol.availability.SubjectCounts;
 import java.util.EnumMap;
@@ -12,7 +12,7 @@ record Sample(long second, Map<Subject.Kind, SubjectCounts> kinds) {
         this(second, new EnumMap<>(Subject.Kind.class));
     }
 
-    void add(Subject subject, Counts counts) {
+    void add(Subject subject, RequestCounts counts) {
         kinds.computeIfAbsent(subject.kind(), SubjectCounts::new).of(subject).add(counts);
     }
 

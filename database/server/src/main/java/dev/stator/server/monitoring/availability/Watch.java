@@ -1,9 +1,9 @@
 package dev.stator.server.monitoring.availability;
 
-import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.protocol.admin.AdminRequest;
-import dev.stator.protocol.admin.AdminRequest.ForwardedToWatch;
+import dev.stator.protocol.admin.AdminRequest.ForwardedToMonitor;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
@@ -51,7 +51,7 @@ public final class Watch implements AutoCloseable {
     private final HistoryThread history;
     private volatile Optional<Diagnostics> diagnostics = Optional.empty();
     private final List<AlarmWebhook> webhooks = new CopyOnWriteArrayList<>();
-    private volatile BiConsumer<WatchCall.AboutMetrics, Consumer<AdminResponse>> metrics =
+    private volatile BiConsumer<MonitorCall.AboutMetrics, Consumer<AdminResponse>> metrics =
             (_, reply) -> reply.accept(STARTING);
 
     /**
@@ -83,7 +83,7 @@ public final class Watch implements AutoCloseable {
 
     /** Sets what answers the questions for metrics. It must not wait. */
     public void answerMetricsWith(
-            BiConsumer<WatchCall.AboutMetrics, Consumer<AdminResponse>> source) {
+            BiConsumer<MonitorCall.AboutMetrics, Consumer<AdminResponse>> source) {
         metrics = source;
     }
 
@@ -102,7 +102,7 @@ public final class Watch implements AutoCloseable {
 
     /** Returns whether a message is a question for the watch. */
     public static boolean isAsked(Envelope envelope) {
-        return envelope.message() instanceof AdminCall(long _, AdminRequest.ToEachWatch _);
+        return envelope.message() instanceof AdminCall(long _, AdminRequest.ToEachMonitor _);
     }
 
     /** Answers {@linkplain #isAsked such a question}. Any thread may call it. */
@@ -115,12 +115,12 @@ public final class Watch implements AutoCloseable {
                                         envelope.to(),
                                         envelope.from(),
                                         new AdminAnswer(call.callId(), response)));
-        switch ((AdminRequest.ToEachWatch) call.request()) {
-            case ForwardedToWatch(WatchCall.DescribeDiagnostics(String asked)) ->
+        switch ((AdminRequest.ToEachMonitor) call.request()) {
+            case ForwardedToMonitor(MonitorCall.DescribeDiagnostics(String asked)) ->
                     diagnostics.ifPresent(own -> own.answer(node, asked.equals(node), reply));
             case AdminRequest.DescribeHistory(var query) -> history.ask(query, reply);
-            case ForwardedToWatch(WatchCall.AboutMetrics asked) -> metrics.accept(asked, reply);
-            case ForwardedToWatch(WatchCall.ListAlarms _) ->
+            case ForwardedToMonitor(MonitorCall.AboutMetrics asked) -> metrics.accept(asked, reply);
+            case ForwardedToMonitor(MonitorCall.ListAlarms _) ->
                     reply.accept(new AdminResponse.Alarms(node, alarms.all()));
         }
     }

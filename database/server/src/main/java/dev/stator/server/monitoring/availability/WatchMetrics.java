@@ -2,7 +2,7 @@ package dev.stator.server.monitoring.availability;
 
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.alarms.Alarm;
-import dev.stator.protocol.availability.Counts;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.server.monitoring.metrics.Scrape;
@@ -18,7 +18,7 @@ public final class WatchMetrics {
     public static void addTo(Scrape all, Watch watch) {
         for (Subject.Kind kind : MEASURES) {
             String measure = kind == Subject.Kind.SERVICE ? "server" : Scrape.word(kind);
-            Counts total = watch.measures().total(kind);
+            RequestCounts total = watch.measures().total(kind);
             for (Access access : Access.values()) {
                 String[] labels = {measure, Scrape.word(access)};
                 all.add(Metric.AVAILABILITY_REQUESTS, total.of(access).requests(), labels);

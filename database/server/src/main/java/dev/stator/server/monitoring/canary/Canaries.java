@@ -4,7 +4,7 @@ import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
-import dev.stator.protocol.canary.CanaryRole.Target;
+import dev.stator.protocol.canary.CanaryRole.ProbeTarget;
 import dev.stator.protocol.canary.CanaryTiming;
 import dev.stator.protocol.canary.Withdrawal;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -90,7 +90,7 @@ public final class Canaries implements AutoCloseable {
                             http.getPort());
             InetAddress ofRpc = rpc.resolve().getAddress();
             role.open(
-                    new CanaryMessage.Entrance(
+                    new CanaryMessage.CanaryEndpoint(
                             (hasTls ? "https://" : "http://") + reached + "/", key.secret()),
                     !bound.isLoopbackAddress() || (ofRpc != null && ofRpc.isLoopbackAddress()));
         }
@@ -99,7 +99,7 @@ public final class Canaries implements AutoCloseable {
 
     private void run(Consumer<String> events) {
         ZoneCanary canary = new ZoneCanary(role, host);
-        long tickNanos = role.timing().presenceNanos() / TICKS_PER_PRESENCE;
+        long tickNanos = role.timing().statusNanos() / TICKS_PER_PRESENCE;
         try {
             while (!closing.await(tickNanos, TimeUnit.NANOSECONDS)) {
                 if (isInForce()) {
@@ -159,15 +159,15 @@ public final class Canaries implements AutoCloseable {
                                         AlarmKind.NODE_WITHDRAWN,
                                         name,
                                         "node '%s' has withdrawn: %s".formatted(name, reason))));
-        for (Target target : role.targets()) {
+        for (ProbeTarget target : role.targets()) {
             target.failure()
-                    .filter(_ -> target.isHeard())
+                    .filter(_ -> target.isReachable())
                     .ifPresent(problem -> conditions.add(failing(target, problem)));
         }
         return conditions;
     }
 
-    private Condition failing(Target target, String problem) {
+    private Condition failing(ProbeTarget target, String problem) {
         return new Condition(
                 AlarmKind.CANARY_FAILS,
                 target.node().name(),
@@ -176,7 +176,7 @@ public final class Canaries implements AutoCloseable {
                                 host.self().zone(),
                                 target.hasPassed() ? "fails through" : "has never passed through",
                                 target.node().name(),
-                                target.entrance().url(),
+                                target.endpoint().url(),
                                 problem));
     }
 

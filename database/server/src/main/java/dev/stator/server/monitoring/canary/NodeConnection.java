@@ -1,7 +1,7 @@
 package dev.stator.server.monitoring.canary;
 
 import dev.stator.interchange.canary.Connection;
-import dev.stator.protocol.messages.CanaryMessage.Entrance;
+import dev.stator.protocol.messages.CanaryMessage.CanaryEndpoint;
 import dev.stator.server.network.outbound.ClientConnection;
 import dev.stator.server.security.signature.CanaryKey;
 import java.io.IOException;
@@ -19,7 +19,7 @@ final class NodeConnection implements Connection, AutoCloseable {
     private final ClientConnection connection;
     private final CanaryKey.Signer signer;
 
-    NodeConnection(Entrance entrance) {
+    NodeConnection(CanaryEndpoint entrance) {
         URI url = URI.create(entrance.url());
         connection =
                 new ClientConnection(

@@ -1,9 +1,9 @@
 package dev.stator.server.monitoring.canary;
 
+import dev.stator.protocol.canary.CanaryProbe;
 import dev.stator.protocol.canary.CanaryRole;
-import dev.stator.protocol.canary.CanaryRole.Target;
+import dev.stator.protocol.canary.CanaryRole.ProbeTarget;
 import dev.stator.protocol.canary.CanaryTiming;
-import dev.stator.protocol.canary.Probe;
 import dev.stator.protocol.canary.Withdrawal;
 import dev.stator.protocol.messages.CanaryMessage;
 import dev.stator.protocol.messages.Envelope;
@@ -46,7 +46,7 @@ final class SharedRole {
     }
 
     void know(List<ClusterNode> nodes) {
-        step((own, nowNanos) -> own.know(nodes, nowNanos));
+        step((own, nowNanos) -> own.setNodes(nodes, nowNanos));
     }
 
     void receive(NodeId from, CanaryMessage message) {
@@ -61,19 +61,19 @@ final class SharedRole {
         step(CanaryRole::close);
     }
 
-    synchronized void open(CanaryMessage.Entrance entrance, boolean byOthers) {
+    synchronized void open(CanaryMessage.CanaryEndpoint entrance, boolean byOthers) {
         role.open(entrance, byOthers);
     }
 
-    synchronized void onProbe(NodeId node, Probe probe) {
+    synchronized void onProbe(NodeId node, CanaryProbe probe) {
         role.onProbe(node, probe);
     }
 
-    synchronized List<Target> targets() {
+    synchronized List<ProbeTarget> targets() {
         return role.targets(System.nanoTime());
     }
 
-    Optional<Target> target(NodeId node) {
+    Optional<ProbeTarget> target(NodeId node) {
         return targets().stream().filter(target -> target.node().node().equals(node)).findAny();
     }
 

@@ -7,10 +7,10 @@ import dev.stator.interchange.canary.Outcome;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.availability.Counts;
+import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
-import dev.stator.protocol.canary.CanaryRole.Target;
-import dev.stator.protocol.canary.Probe;
+import dev.stator.protocol.canary.CanaryProbe;
+import dev.stator.protocol.canary.CanaryRole.ProbeTarget;
 import dev.stator.replication.NodeId;
 import dev.stator.router.transactions.TransactionLedger;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class ZoneCanary {
     }
 
     /** Starts and ends threads, so that exactly these endpoints are probed. */
-    void follow(List<Target> targets) {
+    void follow(List<ProbeTarget> targets) {
         List<NodeId> wanted = targets.stream().map(target -> target.node().node()).toList();
         lanes.forEach((node, threads) -> {
             if (!wanted.contains(node)) {
@@ -101,10 +101,11 @@ final class ZoneCanary {
         long warnAtNanos = createAtNanos + PROBES_BEFORE_TABLE * role.probeNanos();
         while (!hasTable) {
             // The address of a node that is not heard may be another server's by now.
-            List<Target> heard = role.targets().stream().filter(Target::isHeard).toList();
+            List<ProbeTarget> heard =
+                    role.targets().stream().filter(ProbeTarget::isReachable).toList();
             if (!heard.isEmpty()) {
-                Target any = heard.get(ThreadLocalRandom.current().nextInt(heard.size()));
-                try (NodeConnection connection = new NodeConnection(any.entrance())) {
+                ProbeTarget any = heard.get(ThreadLocalRandom.current().nextInt(heard.size()));
+                try (NodeConnection connection = new NodeConnection(any.endpoint())) {
                     boolean mayCreate = System.nanoTime() - createAtNanos >= 0;
                     hasTable = mayCreate ? TABLE.prepare(connection) : TABLE.isReady(connection);
                 } catch (IOException e) {
@@ -112,22 +113,22 @@ final class ZoneCanary {
                         warnAtNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
                         LOG.warn(
                                 "the canary has no table yet: {}: {}",
-                                any.entrance(),
+                                any.endpoint(),
                                 e.getMessage());
                     }
                 }
             }
-            TimeUnit.NANOSECONDS.sleep(role.timing().presenceNanos());
+            TimeUnit.NANOSECONDS.sleep(role.timing().statusNanos());
         }
     }
 
-    private List<Thread> start(Target target) {
+    private List<Thread> start(ProbeTarget target) {
         return List.of(
                 run("canary-probes", () -> repeat(target, true)),
                 run("canary-rounds", () -> repeat(target, false)));
     }
 
-    private void repeat(Target first, boolean probes) throws InterruptedException {
+    private void repeat(ProbeTarget first, boolean probes) throws InterruptedException {
         NodeId node = first.node().node();
         Canary canary = new Canary(TABLE, host.self().node() + "-" + node);
         int periods = probes ? 1 : PROBES_PER_ROUND;
@@ -137,7 +138,7 @@ final class ZoneCanary {
         while (!Thread.currentThread().isInterrupted()) {
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
             dueNanos = System.nanoTime() + periods * role.probeNanos();
-            Optional<Target> target = role.target(node);
+            Optional<ProbeTarget> target = role.target(node);
             if (target.isPresent()) {
                 talk(canary, target.get(), probes ? List.of(Check.ITEM) : roundChecks());
             }
@@ -162,31 +163,31 @@ final class ZoneCanary {
         return checks;
     }
 
-    private void talk(Canary canary, Target target, List<Check> checks)
+    private void talk(Canary canary, ProbeTarget target, List<Check> checks)
             throws InterruptedException {
         NodeId node = target.node().node();
         long startNanos = System.nanoTime();
         List<Outcome> outcomes;
-        try (NodeConnection connection = new NodeConnection(target.entrance())) {
+        try (NodeConnection connection = new NodeConnection(target.endpoint())) {
             outcomes = canary.round(connection, checks);
         }
         if (Thread.currentThread().isInterrupted()
                 || role.target(node)
-                        .filter(now -> now.entrance().equals(target.entrance()))
+                        .filter(now -> now.endpoint().equals(target.endpoint()))
                         .isEmpty()) {
             return; // One of the two nodes has stopped in good order meanwhile, or restarted.
         }
         Optional<Outcome> failure = outcomes.stream().filter(each -> !each.passed()).findFirst();
         if (checks.contains(Check.ITEM)) {
             String problem = failure.map(Outcome::problem).orElse("");
-            role.onProbe(node, new Probe(startNanos, System.nanoTime(), problem));
+            role.onProbe(node, new CanaryProbe(startNanos, System.nanoTime(), problem));
         }
         if (target.hasPassed() || failure.isEmpty()) {
             outcomes.forEach(outcome -> report(target, outcome));
         }
     }
 
-    private void report(Target target, Outcome outcome) {
+    private void report(ProbeTarget target, Outcome outcome) {
         if (outcome.result() == Outcome.Result.WRONG) {
             LOG.error(
                     "the canary got a wrong answer through node '{}': {}",
@@ -199,10 +200,10 @@ final class ZoneCanary {
                     outcome.problem());
         }
         Subject subject = Subject.canary(host.self().zone(), target.node().name());
-        Counts counts = new Counts();
+        RequestCounts counts = new RequestCounts();
         counts.of(outcome.call().writes() ? Access.WRITE : Access.READ)
                 .add(1, outcome.passed() ? 0 : 1, 0, outcome.nanos());
-        if (role.target(target.node().node()).filter(Target::isHeard).isPresent()) {
+        if (role.target(target.node().node()).filter(ProbeTarget::isReachable).isPresent()) {
             host.measures().add(subject, counts, System.currentTimeMillis());
         } else { // A node that is down has an alarm of its own.
             host.measures().record(subject, counts, System.currentTimeMillis());

@@ -1,6 +1,6 @@
 package dev.stator.server.network.rpc;
 
-import dev.stator.bootstrap.formation.Inquiry.Activity;
+import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
 import io.netty.channel.Channel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +45,7 @@ final class ActivityWatch {
         } else if (polls > POLLS_IGNORED && frames > framesBefore) {
             activity.complete(Activity.RUNNING);
         } else if (polls == POLLS_MAX) {
-            activity.complete(Activity.SILENT);
+            activity.complete(Activity.UNRESPONSIVE);
         } else {
             long framesNow = frames;
             var _ =

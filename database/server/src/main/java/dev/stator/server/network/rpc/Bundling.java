@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the short acceptances and proposals that leave together for one node into {@linkplain
- * Message.Bundle bundles}. Where each write goes to another group, it takes six of them; a frame,
- * two addresses and a task for each would cost as much as what they say.
+ * Message.MessageBatch bundles}. Where each write goes to another group, it takes six of them; a
+ * frame, two addresses and a task for each would cost as much as what they say.
  *
  * <p>What is for a shard keeps its order. A bundle always fits one frame, so it is a short message
  * to the {@link Outbox}, and has nothing of a group whose order would be lost that way.
@@ -85,7 +85,8 @@ final class Bundling {
             out.accept(
                     messages.size() == 1
                             ? first
-                            : new Envelope(first.from(), first.to(), new Message.Bundle(messages)));
+                            : new Envelope(
+                                    first.from(), first.to(), new Message.MessageBatch(messages)));
             first = null;
             messages.clear();
             bytes = 0;

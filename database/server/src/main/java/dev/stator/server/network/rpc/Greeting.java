@@ -1,6 +1,6 @@
 package dev.stator.server.network.rpc;
 
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -28,7 +28,7 @@ sealed interface Greeting {
      * @param runs of the sender, by which it is told whether its directory is what it was
      * @param shards of the sender: leases are between the same shards of two nodes
      */
-    record Messages(UUID cluster, NodeId from, NodeId to, RunHistory runs, int shards)
+    record Messages(UUID cluster, NodeId from, NodeId to, IncarnationHistory runs, int shards)
             implements Greeting {}
 
     /** One hello follows, from a node that may belong to no cluster yet. */
@@ -39,7 +39,12 @@ sealed interface Greeting {
         out.writeFixed32(MAGIC);
         out.writeByte(VERSION);
         switch (this) {
-            case Messages(UUID cluster, NodeId from, NodeId to, RunHistory runs, int shards) -> {
+            case Messages(
+                            UUID cluster,
+                            NodeId from,
+                            NodeId to,
+                            IncarnationHistory runs,
+                            int shards) -> {
                 out.writeByte(shards == 1 ? MESSAGES : MESSAGES_OF_SHARDS);
                 out.writeFixed64(cluster.getMostSignificantBits());
                 out.writeFixed64(cluster.getLeastSignificantBits());
@@ -90,9 +95,9 @@ sealed interface Greeting {
         return greeting;
     }
 
-    private static RunHistory readRuns(BinaryReader in) {
+    private static IncarnationHistory readRuns(BinaryReader in) {
         try {
-            return RunHistory.decode(in.readBytes().toArray());
+            return IncarnationHistory.decode(in.readBytes().toArray());
         } catch (DamagedFileException e) {
             throw new MalformedEncodingException("not a history of runs: " + e.getMessage());
         }

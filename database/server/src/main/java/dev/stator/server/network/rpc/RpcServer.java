@@ -1,9 +1,9 @@
 package dev.stator.server.network.rpc;
 
-import dev.stator.bootstrap.formation.Hello;
-import dev.stator.bootstrap.formation.Inquiry;
-import dev.stator.bootstrap.formation.Inquiry.Activity;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.Handshake;
+import dev.stator.bootstrap.formation.StartCheckMessage;
+import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Envelope;
@@ -71,8 +71,8 @@ public final class RpcServer implements AutoCloseable {
     private volatile @Nullable Membership membership;
     private volatile int shards = 1;
     private volatile Consumer<byte[]> onHello = hello -> {};
-    private volatile Function<String, CompletableFuture<Inquiry>> onInquiry =
-            _ -> CompletableFuture.completedFuture(new Inquiry.InNoCluster());
+    private volatile Function<String, CompletableFuture<StartCheckMessage>> onInquiry =
+            _ -> CompletableFuture.completedFuture(new StartCheckMessage.InNoCluster());
 
     /** Which cluster this node belongs to, and who takes the messages that are for it. */
     private record Membership(
@@ -88,14 +88,14 @@ public final class RpcServer implements AutoCloseable {
          * @return false where the node has forgotten runs of itself that were heard of before
          * @throws IOException where its run could not be recorded; it may try again
          */
-        boolean admit(NodeId node, RunHistory runs) throws IOException;
+        boolean admit(NodeId node, IncarnationHistory runs) throws IOException;
     }
 
     /** The latest connection over which each node sends: one of another run takes its place. */
     private final Map<NodeId, Connection> connections = new ConcurrentHashMap<>();
 
     private record Connection(
-            Channel channel, RunHistory runs, Ending ending, ActivityWatch watch) {}
+            Channel channel, IncarnationHistory runs, Ending ending, ActivityWatch watch) {}
 
     /** How a connection ends without a message lost. */
     private static final class Ending {
@@ -158,7 +158,7 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /** Answers the inquiries of starting nodes, given their names; called by an event loop. */
-    public void onInquiry(Function<String, CompletableFuture<Inquiry>> answerer) {
+    public void onInquiry(Function<String, CompletableFuture<StartCheckMessage>> answerer) {
         onInquiry = answerer;
     }
 
@@ -238,12 +238,13 @@ public final class RpcServer implements AutoCloseable {
         }
 
         private void takeHello(ChannelHandlerContext ctx, byte[] hello) {
-            String doubt = RpcTls.doubt(ctx.channel(), () -> Optional.of(Hello.senderOf(hello)));
+            String doubt =
+                    RpcTls.doubt(ctx.channel(), () -> Optional.of(Handshake.senderOf(hello)));
             if (!doubt.isEmpty()) {
                 tls.ifPresent(by -> by.refused().add(ctx.channel().remoteAddress(), doubt));
                 close(ctx);
-            } else if (Inquiry.isAsk(hello)) {
-                answerInquiry(ctx, Hello.senderOf(hello));
+            } else if (StartCheckMessage.isRequest(hello)) {
+                answerInquiry(ctx, Handshake.senderOf(hello));
             } else {
                 onHello.accept(hello);
                 close(ctx);
@@ -398,7 +399,7 @@ public final class RpcServer implements AutoCloseable {
             Connection present = connections.get(messages.from());
             if (present == null
                     || present.runs().equals(messages.runs())
-                    || own.levels().inForce() < FeatureLevel.START_INQUIRY) {
+                    || own.levels().inForce() < FeatureLevel.START_CHECK) {
                 askAdmission(ctx, messages, own);
                 return;
             }

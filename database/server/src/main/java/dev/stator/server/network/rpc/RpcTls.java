@@ -28,7 +28,7 @@ import javax.net.ssl.SSLEngine;
  *
  * <p>Strangers cost little: their handshakes have a thread of their own, so that messages between
  * nodes do not wait for them, a bound in time, and one in number. From {@link
- * FeatureLevel#SILENT_PORT} on they get no answer ({@link ServerNameGate}). Used by any thread.
+ * FeatureLevel#NODES_ONLY_PORT} on they get no answer ({@link ServerNameGate}). Used by any thread.
  */
 public final class RpcTls {
     private static final int HANDSHAKE_MILLIS_MAX = 5_000;
@@ -83,7 +83,7 @@ public final class RpcTls {
 
     /** The cluster has reached this feature level. */
     public void levelInForce(int level) {
-        if (level >= FeatureLevel.SILENT_PORT) {
+        if (level >= FeatureLevel.NODES_ONLY_PORT) {
             isSilent = true;
         }
     }

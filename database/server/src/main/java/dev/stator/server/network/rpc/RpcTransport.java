@@ -1,6 +1,6 @@
 package dev.stator.server.network.rpc;
 
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Compatibility;
@@ -49,9 +49,13 @@ public final class RpcTransport implements Transport, AutoCloseable {
 
     /** The node that sends, its cluster, and its runs. */
     public record Place(
-            UUID cluster, NodeId self, RunHistory runs, AnnouncedLevels levels, int shards) {
+            UUID cluster,
+            NodeId self,
+            IncarnationHistory runs,
+            AnnouncedLevels levels,
+            int shards) {
         /** Of a node that is nowhere told of feature levels. */
-        public Place(UUID cluster, NodeId self, RunHistory runs) {
+        public Place(UUID cluster, NodeId self, IncarnationHistory runs) {
             this(cluster, self, runs, new AnnouncedLevels(), 1);
         }
     }
@@ -213,7 +217,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     private Bundling bundling(RpcPeer peer) {
-        boolean isAllowed = levels.inForce() >= FeatureLevel.BUNDLES;
+        boolean isAllowed = levels.inForce() >= FeatureLevel.MESSAGE_BATCHES;
         return new Bundling(
                 group -> isAllowed && !peer.holdsBack(group), envelope -> add(peer, envelope));
     }

@@ -56,7 +56,7 @@ public final class WallClocks {
             return new byte[0];
         }
         long itsMillis = ByteBuffer.wrap(word).getLong();
-        comparison.heard(node, itsMillis, monotonicMillis());
+        comparison.onReading(node, itsMillis, monotonicMillis());
         judge();
         return encode(itsMillis - wallMillis.getAsLong());
     }
@@ -64,7 +64,7 @@ public final class WallClocks {
     /** Takes what another node answers to a reading of this one. */
     synchronized void hearAnswer(NodeId node, byte[] answer) {
         if (answer.length == Long.BYTES) {
-            comparison.answered(node, ByteBuffer.wrap(answer).getLong(), monotonicMillis());
+            comparison.onAnswer(node, ByteBuffer.wrap(answer).getLong(), monotonicMillis());
             judge();
         }
     }

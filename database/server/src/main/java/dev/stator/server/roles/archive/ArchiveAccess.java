@@ -2,7 +2,7 @@ package dev.stator.server.roles.archive;
 
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.ObjectStore;
-import dev.stator.archive.old.Place;
+import dev.stator.archive.old.Location;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -17,7 +17,7 @@ import java.util.UUID;
  * @param spoolBytesMax of each node; empty to follow the free disk
  * @param sizeBytesMax beyond which the archivist shortens windows; {@link Long#MAX_VALUE} for none
  * @param oldPlaces opens the archives of other clusters, and earlier places
- * @param places see {@link dev.stator.controlplane.autoadmin.context.ArchivePort#places}
+ * @param places see {@link dev.stator.controlplane.autoadmin.context.ArchivePort#locations}
  */
 public record ArchiveAccess(
         UUID cluster,
@@ -29,6 +29,6 @@ public record ArchiveAccess(
         long settleLagMillis,
         OptionalLong spoolBytesMax,
         long sizeBytesMax,
-        Place.Opener oldPlaces,
+        Location.Opener oldPlaces,
         List<String> places,
         StoreProbe probe) {}

@@ -1,8 +1,8 @@
 package dev.stator.server.roles.archive;
 
-import dev.stator.archive.compaction.Archivist;
-import dev.stator.archive.compaction.ArchivistOptions;
-import dev.stator.protocol.admission.Pace;
+import dev.stator.archive.compaction.Archiver;
+import dev.stator.archive.compaction.ArchiverOptions;
+import dev.stator.protocol.admission.Pacer;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -34,7 +34,7 @@ public final class ArchivistRunner implements AutoCloseable {
     private static final long HOLE_MILLIS_MIN = 15_000;
 
     private final ArchiveAccess access;
-    private final ArchivistOptions options;
+    private final ArchiverOptions options;
     private final StepThread thread;
     private final LongSupplier wallMillis;
     private volatile @Nullable ArchiveAssignment assignment;
@@ -45,7 +45,7 @@ public final class ArchivistRunner implements AutoCloseable {
 
     // The archivist's thread owns these.
     private final StoreFitness fitness;
-    private @Nullable Archivist archivist;
+    private @Nullable Archiver archivist;
     private long restartAtNanos = System.nanoTime();
     private String lastError = "";
 
@@ -60,7 +60,7 @@ public final class ArchivistRunner implements AutoCloseable {
         this.fitness = new StoreFitness(access.probe(), access.cluster());
         long holeMillis = Math.max(HOLE_MILLIS_MIN, HOLE_UPLOADS * access.uploadPeriodMillis());
         this.options =
-                ArchivistOptions.of(memoryBytes)
+                ArchiverOptions.of(memoryBytes)
                         .withHoleWaitMicros(TimeUnit.MILLISECONDS.toMicros(holeMillis))
                         .withSizeBoundBytes(access.sizeBytesMax());
         DoubleSupplier yieldsTo =
@@ -68,7 +68,7 @@ public final class ArchivistRunner implements AutoCloseable {
         this.thread =
                 new StepThread(
                         node + "-archivist",
-                        new PacedStep(this::step, new Pace(LEAST_PART), yieldsTo),
+                        new PacedStep(this::step, new Pacer(LEAST_PART), yieldsTo),
                         this::report);
     }
 
@@ -105,7 +105,7 @@ public final class ArchivistRunner implements AutoCloseable {
         try {
             if (archivist == null) {
                 archivist =
-                        new Archivist(
+                        new Archiver(
                                 access.store(),
                                 access.seal(),
                                 access.cluster().toString(),

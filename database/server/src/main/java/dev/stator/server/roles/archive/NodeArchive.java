@@ -56,17 +56,17 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     }
 
     @Override
-    public String location() {
+    public String displayLocation() {
         return access.location();
     }
 
     @Override
-    public List<String> places() {
+    public List<String> locations() {
         return access.places();
     }
 
     @Override
-    public void obey(ArchiveOrders given) {
+    public void apply(ArchiveOrders given) {
         orders.accept(given);
     }
 
@@ -93,7 +93,7 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     }
 
     @Override
-    public void dismiss() {
+    public void stopArchiver() {
         epoch = 0;
         archivist.dismiss();
     }

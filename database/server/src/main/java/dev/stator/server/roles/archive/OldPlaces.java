@@ -4,7 +4,7 @@ import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.DirectoryCalls;
 import dev.stator.archive.objects.DirectoryObjectStore;
 import dev.stator.archive.objects.ObjectStore;
-import dev.stator.archive.old.Place;
+import dev.stator.archive.old.Location;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ConfigException;
@@ -25,7 +25,7 @@ import java.util.SequencedMap;
  * Opens the places of old archives for reading. A bucket is reached with the credentials of the
  * process's own archive, and at its endpoint unless the cluster has recorded another.
  */
-public final class OldPlaces implements Place.Opener {
+public final class OldPlaces implements Location.Opener {
     /** Each bucket's store has a client with connections of its own. */
     private static final int BUCKETS_MAX = 16;
 
@@ -59,7 +59,7 @@ public final class OldPlaces implements Place.Opener {
     }
 
     @Override
-    public Place open(String name) throws IOException {
+    public Location open(String name) throws IOException {
         String[] parts = name.split(OldEpoch.AT, name.startsWith("s3:") ? 2 : 1);
         ArchiveLocation location;
         Optional<URI> endpoint;
@@ -76,7 +76,7 @@ public final class OldPlaces implements Place.Opener {
                 switch (location) {
                     case ArchiveLocation.Bucket bucket -> storeOf(bucket, endpoint);
                     case ArchiveLocation.Directory(Path path) -> {
-                        if (!calls.make(
+                        if (!calls.execute(
                                 name, () -> Files.isDirectory(path) && Files.isReadable(path))) {
                             throw new IOException(
                                     path + " is not a directory that this process can read");
@@ -84,7 +84,7 @@ public final class OldPlaces implements Place.Opener {
                         yield new DirectoryObjectStore(path);
                     }
                 };
-        return new Place(endpoint.isPresent() ? name : location.toString(), store, seal);
+        return new Location(endpoint.isPresent() ? name : location.toString(), store, seal);
     }
 
     private synchronized ObjectStore storeOf(

@@ -1,15 +1,15 @@
 package dev.stator.server.roles.archive;
 
-import dev.stator.protocol.admission.Pace;
+import dev.stator.protocol.admission.Pacer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 
 /**
- * Steps of background work that yield to the clients of their node, by a {@link Pace}. A step costs
- * the processor time of its thread, so waiting for an object store causes no pause. The stepping
- * thread owns it.
+ * Steps of background work that yield to the clients of their node, by a {@link Pacer}. A step
+ * costs the processor time of its thread, so waiting for an object store causes no pause. The
+ * stepping thread owns it.
  */
 public final class PacedStep implements StepThread.Step {
     /** During a pause the load is looked at so often. */
@@ -19,14 +19,14 @@ public final class PacedStep implements StepThread.Step {
     private static final double LOAD_MIN = 0.1;
 
     private final StepThread.Step step;
-    private final Pace pace;
+    private final Pacer pace;
     private final DoubleSupplier clientLoad;
     private long elsewhereNanos;
 
     /**
      * @param clientLoad how busy clients keep the node, from 0 to 1
      */
-    public PacedStep(StepThread.Step step, Pace pace, DoubleSupplier clientLoad) {
+    public PacedStep(StepThread.Step step, Pacer pace, DoubleSupplier clientLoad) {
         this.step = step;
         this.pace = pace;
         this.clientLoad = clientLoad;

@@ -5,7 +5,7 @@ import dev.stator.archive.objects.CountingObjectStore;
 import dev.stator.archive.objects.DirectoryObjectStore;
 import dev.stator.archive.objects.MemoryObjectStore;
 import dev.stator.archive.objects.ObjectStore;
-import dev.stator.archive.old.Place;
+import dev.stator.archive.old.Location;
 import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.DataLocation;
@@ -156,7 +156,7 @@ public final class ProcessArchive {
                 sizeBytesMax,
                 name ->
                         name.equals(places.getFirst())
-                                ? new Place(name, store, seal)
+                                ? new Location(name, store, seal)
                                 : old.open(name),
                 places,
                 probe);

@@ -1,8 +1,8 @@
 package dev.stator.server.roles.archive;
 
 import dev.stator.archive.objects.DamagedObjectException;
+import dev.stator.archive.objects.MissingLocationException;
 import dev.stator.archive.objects.MissingObjectException;
-import dev.stator.archive.objects.MissingPlaceException;
 import dev.stator.archive.objects.ObjectNames;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.server.config.ArchiveLocation.Bucket;
@@ -230,7 +230,7 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
                     .toList();
         } catch (S3Failure e) {
             throw e.code().equals("NoSuchBucket")
-                    ? new MissingPlaceException(bucket + ": " + e.getMessage(), e)
+                    ? new MissingLocationException(bucket + ": " + e.getMessage(), e)
                     : outage(e);
         }
     }

@@ -313,7 +313,7 @@ public final class S3Requests {
     private <T> T send(Call<T> call) throws S3Failure {
         try {
             S3Client client = server.client();
-            return StoreCalls.make(() -> call.make(client));
+            return StoreCalls.execute(() -> call.make(client));
         } catch (IOException | RuntimeException e) {
             throw new S3Failure(e);
         }

@@ -4,10 +4,10 @@ import dev.stator.archive.importexport.Bucket;
 import dev.stator.archive.importexport.BucketException;
 import dev.stator.archive.objects.CallBuffer;
 import dev.stator.archive.objects.DirectoryCalls;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.Utf8;
-import dev.stator.protocol.importexport.TransferFailure;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportFailure;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
@@ -104,9 +104,9 @@ final class FolderBucket implements Bucket {
             }
             if (names.size() > NAMES_MAX || own.length() > KEY_LENGTH_MAX) {
                 throw new BucketException(
-                        TransferFailure.LIMIT_EXCEEDED,
+                        ImportExportFailure.LIMIT_EXCEEDED,
                         "The folder '"
-                                + Shown.text(own)
+                                + DisplayText.text(own)
                                 + "' is nested too deeply, or has more than "
                                 + NAMES_MAX
                                 + " entries");
@@ -189,13 +189,13 @@ final class FolderBucket implements Bucket {
 
     /** A folder encrypts nothing. */
     @Override
-    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+    public void write(String key, byte[] content, ImportExportSpec.Sse sse) throws IOException {
         BucketException.checkKey(key);
         try (CallBuffer buffer = new CallBuffer(content)) {
             if (inFolderOf(key, true, folder -> write(folder, key, buffer)).isEmpty()) {
                 throw new BucketException(
-                        TransferFailure.BUCKET_ERROR,
-                        "The key '" + Shown.text(key) + "' needs a folder where a file is");
+                        ImportExportFailure.BUCKET_ERROR,
+                        "The key '" + DisplayText.text(key) + "' needs a folder where a file is");
             }
         }
     }
@@ -207,8 +207,8 @@ final class FolderBucket implements Bucket {
                 .filter(BasicFileAttributes::isDirectory)
                 .isPresent()) {
             throw new BucketException(
-                    TransferFailure.BUCKET_ERROR,
-                    "The key '" + Shown.text(key) + "' is that of a folder");
+                    ImportExportFailure.BUCKET_ERROR,
+                    "The key '" + DisplayText.text(key) + "' is that of a folder");
         }
         Path incoming = Path.of(INCOMING + UUID.randomUUID());
         try (SeekableByteChannel file =
@@ -239,7 +239,7 @@ final class FolderBucket implements Bucket {
     private <T> Optional<T> inFolderOf(String key, boolean creates, Work<T> work)
             throws IOException {
         BucketException.checkKey(name);
-        return calls.make(key, () -> fromRoot(key, creates, work));
+        return calls.execute(key, () -> fromRoot(key, creates, work));
     }
 
     private <T> Optional<T> fromRoot(String key, boolean creates, Work<T> work) throws IOException {
@@ -261,7 +261,7 @@ final class FolderBucket implements Bucket {
         } catch (AccessDeniedException _) {
             throw BucketException.denied(
                     "The server's process lacks a permission for '"
-                            + Shown.text(key)
+                            + DisplayText.text(key)
                             + "' in the bucket");
         } catch (DirectoryIteratorException e) {
             throw new IOException("the bucket " + name + " cannot be listed", e);
@@ -270,7 +270,7 @@ final class FolderBucket implements Bucket {
 
     private BucketException noSuchBucket() {
         return new BucketException(
-                TransferFailure.NO_SUCH_BUCKET,
+                ImportExportFailure.NO_SUCH_BUCKET,
                 "The specified bucket does not exist: create the folder '"
                         + name
                         + "' in the server's directory of buckets");
@@ -317,8 +317,8 @@ final class FolderBucket implements Bucket {
             // The process's locale has no such characters.
         }
         throw new BucketException(
-                TransferFailure.BUCKET_ERROR,
-                "No file of the server can have the name '" + Shown.text(last) + "'");
+                ImportExportFailure.BUCKET_ERROR,
+                "No file of the server can have the name '" + DisplayText.text(last) + "'");
     }
 
     /** Returns what a folder has under a name, and refuses anything but a file or a folder. */
@@ -335,7 +335,7 @@ final class FolderBucket implements Bucket {
         }
         if (!attributes.isRegularFile() && !attributes.isDirectory()) {
             throw BucketException.denied(
-                    "'" + Shown.text(key) + "' is a symbolic link or a special file");
+                    "'" + DisplayText.text(key) + "' is a symbolic link or a special file");
         }
         return Optional.of(attributes);
     }

@@ -2,8 +2,8 @@ package dev.stator.server.roles.buckets;
 
 import dev.stator.archive.importexport.Bucket;
 import dev.stator.archive.importexport.BucketException;
-import dev.stator.protocol.importexport.TransferFailure;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportFailure;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.server.config.S3Access;
 import dev.stator.server.roles.archive.S3Failure;
 import dev.stator.server.roles.archive.S3Requests;
@@ -113,7 +113,7 @@ public final class S3Bucket implements Bucket {
             }
             if (content.head().contentRange() == null) {
                 throw new BucketException(
-                        TransferFailure.BUCKET_ERROR,
+                        ImportExportFailure.BUCKET_ERROR,
                         "The bucket's server does not read a range of an object");
             }
         }
@@ -128,7 +128,7 @@ public final class S3Bucket implements Bucket {
     }
 
     @Override
-    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+    public void write(String key, byte[] content, ImportExportSpec.Sse sse) throws IOException {
         BucketException.checkKey(key);
         try {
             requests.put(
@@ -145,8 +145,8 @@ public final class S3Bucket implements Bucket {
         }
     }
 
-    private static ServerSideEncryption encryption(TransferSpec.SseAlgorithm algorithm) {
-        return algorithm == TransferSpec.SseAlgorithm.KMS
+    private static ServerSideEncryption encryption(ImportExportSpec.SseAlgorithm algorithm) {
+        return algorithm == ImportExportSpec.SseAlgorithm.KMS
                 ? ServerSideEncryption.AWS_KMS
                 : ServerSideEncryption.AES256;
     }
@@ -158,15 +158,15 @@ public final class S3Bucket implements Bucket {
     private IOException failureOf(S3Failure cause) {
         if (cause.code().equals("NoSuchBucket")) {
             return new BucketException(
-                    TransferFailure.NO_SUCH_BUCKET, "The specified bucket does not exist");
+                    ImportExportFailure.NO_SUCH_BUCKET, "The specified bucket does not exist");
         }
         if (!isLasting(cause)) {
             return outage(cause);
         }
         return new BucketException(
                 cause.status() == HttpURLConnection.HTTP_FORBIDDEN
-                        ? TransferFailure.ACCESS_DENIED
-                        : TransferFailure.BUCKET_ERROR,
+                        ? ImportExportFailure.ACCESS_DENIED
+                        : ImportExportFailure.BUCKET_ERROR,
                 "The bucket's server has answered: " + cause.getMessage());
     }
 

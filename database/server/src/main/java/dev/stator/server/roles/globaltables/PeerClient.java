@@ -3,11 +3,11 @@ package dev.stator.server.roles.globaltables;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.server.network.outbound.ClientConnection;
 import dev.stator.server.network.outbound.Dialer;
@@ -155,8 +155,8 @@ final class PeerClient implements AutoCloseable {
     }
 
     /** Calls one of the two exactly once, by any thread. */
-    <R extends PeerAnswer> void call(
-            PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
+    <R extends RemoteAnswer> void call(
+            RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
         if (!calls.tryAcquire()) {
             failed.accept(busy().error());
             return;
@@ -181,8 +181,8 @@ final class PeerClient implements AutoCloseable {
         }
     }
 
-    private <R extends PeerAnswer> void run(
-            PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed)
+    private <R extends RemoteAnswer> void run(
+            RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed)
             throws InterruptedException {
         try (Shares held = new Shares()) {
             held.take(connections, 1);
@@ -354,7 +354,7 @@ final class PeerClient implements AutoCloseable {
                     key.toRegion(),
                     endpoint.url.getAuthority(),
                     cause,
-                    Shown.text(details, LOGGED_LENGTH_MAX));
+                    DisplayText.text(details, LOGGED_LENGTH_MAX));
         }
     }
 

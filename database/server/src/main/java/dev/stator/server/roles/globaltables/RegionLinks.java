@@ -4,8 +4,8 @@ import dev.stator.consumers.globaltables.Replicator;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.SystemAccount;
 import dev.stator.protocol.alarms.Condition;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.context.Peers;
 import dev.stator.router.operations.globaltables.LinkPauses;
@@ -167,8 +167,8 @@ public final class RegionLinks implements AutoCloseable {
         }
 
         @Override
-        public <R extends PeerAnswer> void call(
-                String peer, PeerCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
+        public <R extends RemoteAnswer> void call(
+                String peer, RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
             Consumer<ApiError> failedLater = error -> owner.execute(() -> failed.accept(error));
             PeerClient client = clients.get(peer);
             if (client == null || !regionsOf(call.target().accountId()).contains(peer)) {

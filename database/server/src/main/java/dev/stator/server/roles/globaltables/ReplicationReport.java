@@ -55,7 +55,9 @@ record ReplicationReport(
                 .sorted(Comparator.comparingLong(ReplicationReport::delayMillisOf).reversed())
                 .limit(TABLES_MAX)
                 .forEach(status -> {
-                    String[] labels = {status.accountId(), status.tableName(), status.peerRegion()};
+                    String[] labels = {
+                        status.accountId(), status.tableName(), status.remoteRegion()
+                    };
                     all.add(
                             Metric.REPLICATION_LATENCY_SECONDS,
                             status.latencyMillis() / MILLIS_PER_SECOND,
@@ -95,7 +97,7 @@ record ReplicationReport(
                 all.add(ofLink(AlarmKind.REPLICATION_PAUSED, link, "an operator has paused it"));
                 paused.add(link.peer);
             } else if (problem.isPresent()
-                    && tables.stream().anyMatch(it -> it.peerRegion().equals(link.peer))) {
+                    && tables.stream().anyMatch(it -> it.remoteRegion().equals(link.peer))) {
                 all.add(ofLink(AlarmKind.REGION_UNREACHABLE, link, problem.get().cause()));
                 covers.put(link.peer, List.of(all.getLast().key()));
             }
@@ -104,8 +106,8 @@ record ReplicationReport(
             if (status.isFindingAlarmDue()) {
                 all.add(ofTable(AlarmKind.REGIONS_DIFFERED, status, "items differed"));
             }
-            if (!paused.contains(status.peerRegion())) {
-                List<Condition.Key> ofLink = covers.getOrDefault(status.peerRegion(), List.of());
+            if (!paused.contains(status.remoteRegion())) {
+                List<Condition.Key> ofLink = covers.getOrDefault(status.remoteRegion(), List.of());
                 all.addAll(delayOf(status, ofLink));
                 if (status.lag().stale()) {
                     all.add(staleness(status).coveredBy(ofLink));
@@ -175,11 +177,11 @@ record ReplicationReport(
         return new Condition(
                 AlarmKind.REGION_STALE,
                 "table %s/%s from %s"
-                        .formatted(status.accountId(), status.tableName(), status.peerRegion()),
+                        .formatted(status.accountId(), status.tableName(), status.remoteRegion()),
                 "%s may lack the writes of %s of the last %d s"
                         .formatted(
                                 region,
-                                status.peerRegion(),
+                                status.remoteRegion(),
                                 TimeUnit.MILLISECONDS.toSeconds(
                                         status.lag().stalenessMillis().orElse(0L))));
     }
@@ -195,7 +197,7 @@ record ReplicationReport(
         return new Condition(
                 kind,
                 "table %s/%s in %s"
-                        .formatted(status.accountId(), status.tableName(), status.peerRegion()),
-                "%s (from %s to %s)".formatted(fact, region, status.peerRegion()));
+                        .formatted(status.accountId(), status.tableName(), status.remoteRegion()),
+                "%s (from %s to %s)".formatted(fact, region, status.remoteRegion()));
     }
 }

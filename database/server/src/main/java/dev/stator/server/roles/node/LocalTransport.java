@@ -2,7 +2,7 @@ package dev.stator.server.roles.node;
 
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
-import dev.stator.protocol.messages.MetadataMessage.PushPieces;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
 import dev.stator.replication.NodeId;
 import dev.stator.server.network.transport.Transport;
@@ -57,7 +57,7 @@ public final class LocalTransport implements Transport {
         if (node != null) {
             node.deliver(envelope);
         } else if (envelope.message() instanceof PushTables
-                || envelope.message() instanceof PushPieces) {
+                || envelope.message() instanceof PushChunks) {
             NodeRuntime sender = nodes.get(envelope.from().node());
             if (sender != null) {
                 sender.stopped(envelope.to().node());

@@ -1,6 +1,6 @@
 package dev.stator.server.roles.node;
 
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.controlplane.memds.MemDs;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.Throttling;
@@ -388,7 +388,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     }
 
     /** Returns the latest known run of another node. */
-    public Optional<RunHistory> lastRunOf(NodeId peer) {
+    public Optional<IncarnationHistory> lastRunOf(NodeId peer) {
         return files.peerRuns().latest(new UUID(peer.high(), peer.low()));
     }
 
@@ -399,7 +399,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
      * @throws IOException if the runs could not be recorded, which says nothing about the other
      *     node
      */
-    public boolean admit(NodeId peer, RunHistory runs) throws IOException {
+    public boolean admit(NodeId peer, IncarnationHistory runs) throws IOException {
         try {
             return files.peerRuns().admit(Map.of(new UUID(peer.high(), peer.low()), runs));
         } catch (IOException e) {

@@ -178,7 +178,7 @@ final class NodeStorage {
         if (!changes.isComplete()) {
             Map<Long, StorePosition> positions = store.appliedPositions();
             shards.forEach(shard -> shard.logged().markLostChanges(positions));
-            changes.mend();
+            changes.salvageIncomplete();
             tellEndsOfFiles();
         }
         return changes;

@@ -1,6 +1,6 @@
 package dev.stator.server.roles.node;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.server.config.JavaProperty;
@@ -36,7 +36,7 @@ public final class ShardCount {
     }
 
     /** Returns the cluster's number of shards, which all nodes share whatever their machines. */
-    public static int ofNode(Genesis genesis) {
+    public static int ofNode(InitialCluster genesis) {
         return orElse(genesis.shards());
     }
 

@@ -44,7 +44,7 @@ final class StatusQuery {
 
     /** Returns the status, or empty if a role does not answer in time. */
     Optional<NodeStatus> status() {
-        CompletableFuture<Long> questions = control.readMemDs(MemDs::questions);
+        CompletableFuture<Long> questions = control.readMemDs(MemDs::lookups);
         List<ReplicaWalk<ReplicaStatus>> told = shards.stream().map(ShardRunner::status).toList();
         try {
             List<ReplicaStatus> replicas = new ArrayList<>();

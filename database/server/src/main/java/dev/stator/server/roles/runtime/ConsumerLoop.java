@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.stator.consumers.streams.ConsumerPort;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.replication.Invariants;
@@ -100,7 +100,7 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
             if (!isStopping) {
                 isStopping = bug instanceof Invariants.Violation;
                 String what = isStopping ? "stopped by an internal error" : "an internal error";
-                String message = what + ": " + Shown.text(bug.toString(), LOGGED_LENGTH_MAX);
+                String message = what + ": " + DisplayText.text(bug.toString(), LOGGED_LENGTH_MAX);
                 conditions = List.of(new Condition(AlarmKind.CONSUMER_FAILED, name, message));
             }
         }
@@ -160,6 +160,6 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
 
     @Override
     public void warn(String message) {
-        LOG.warn("{}", Shown.text(message, LOGGED_LENGTH_MAX));
+        LOG.warn("{}", DisplayText.text(message, LOGGED_LENGTH_MAX));
     }
 }

@@ -31,7 +31,7 @@ record ControlHost(
         boolean hasBuckets,
         Optional<String> region,
         Optional<OldArchivePort> oldArchives,
-        boolean settlesAtOnce,
+        boolean canFlushToNow,
         Optional<ArchivePort> archive)
         implements AdminHost {
     private static final Logger LOG = LoggerFactory.getLogger(ControlRunner.class);
@@ -57,7 +57,7 @@ record ControlHost(
     }
 
     @Override
-    public void keyNamed(TableDescriptor table) {
+    public void encryptionKeyNamed(TableDescriptor table) {
         LOG.warn(
                 "table {} of account {} asks for encryption with a KMS key. The setting is stored, but Stator encrypts nothing: use encrypted disks",
                 table.name(),
@@ -75,7 +75,7 @@ record ControlHost(
     }
 
     @Override
-    public void happened(String event) {
+    public void logEvent(String event) {
         LOG.info("{}", event);
     }
 

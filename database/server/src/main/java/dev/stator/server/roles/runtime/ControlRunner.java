@@ -59,7 +59,7 @@ public final class ControlRunner implements EventLoop.Owner {
         this.memDs =
                 new MemDs(
                         Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
-        memDs.become(plan.founders());
+        memDs.setNodes(plan.founders());
         boolean hasBuckets = plan.jobs().buckets().isPresent();
         this.jobs =
                 plan.archive().isPresent() || hasBuckets
@@ -125,7 +125,7 @@ public final class ControlRunner implements EventLoop.Owner {
     /** The cluster has these nodes from now on. */
     public void know(NodeList nodes) {
         changes.know(nodes);
-        loop.execute(() -> memDs.become(nodes.nodes()));
+        loop.execute(() -> memDs.setNodes(nodes.nodes()));
     }
 
     /** Reads MemDS between other tasks. */
@@ -175,7 +175,7 @@ public final class ControlRunner implements EventLoop.Owner {
     @Override
     public long tickNanos() {
         if (tickNanos == 0 && admin.isLeading()) {
-            tickNanos = admin.isQuiet() ? QUIET_TICK_NANOS : TICK_NANOS;
+            tickNanos = admin.isIdle() ? QUIET_TICK_NANOS : TICK_NANOS;
         }
         return tickNanos == 0 ? IDLE_TICK_NANOS : tickNanos;
     }

@@ -1,6 +1,6 @@
 package dev.stator.server.roles.runtime;
 
-import dev.stator.archive.importexport.TransferRuns;
+import dev.stator.archive.importexport.ImportExportRuns;
 import dev.stator.archive.jobs.ArchiveSource;
 import dev.stator.archive.jobs.ArchiveWorker;
 import dev.stator.archive.jobs.ItemSource;
@@ -10,7 +10,7 @@ import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.model.ItemSize;
 import dev.stator.protocol.admission.CallCost;
-import dev.stator.protocol.admission.Pace;
+import dev.stator.protocol.admission.Pacer;
 import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.server.roles.archive.ArchiveAccess;
@@ -78,11 +78,12 @@ final class JobRunner implements AutoCloseable {
         worker =
                 new ArchiveWorker(
                         source,
-                        new TransferRuns(plan.jobs()::bucket, source, System::currentTimeMillis),
-                        new JobRun.Surroundings(
+                        new ImportExportRuns(
+                                plan.jobs()::bucket, source, System::currentTimeMillis),
+                        new JobRun.Context(
                                 counted(plan.jobs().loads()), System::nanoTime, this::wake),
                         new ArchiveWorker.Concurrency(this::execute, plan.memory().jobSlots()));
-        steps = new PacedStep(this::step, new Pace(LEAST_PART), clientLoad);
+        steps = new PacedStep(this::step, new Pacer(LEAST_PART), clientLoad);
         thread = new StepThread(plan.name() + "-jobs", steps, onFailure);
     }
 

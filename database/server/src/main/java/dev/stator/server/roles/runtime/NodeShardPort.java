@@ -3,7 +3,7 @@ package dev.stator.server.roles.runtime;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.format.ReplicaRecord;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
@@ -173,7 +173,7 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public void readStore(
-            ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
+            ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
         scans.scan(reads, waiter, then, damaged);
     }
 
@@ -231,12 +231,12 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public void logBegins(GroupId group, long lsn) {
-        node.changes().begins(group, lsn, wallClockMillis());
+        node.changes().beginAt(group, lsn, wallClockMillis());
     }
 
     @Override
     public HealingPort healing() {
-        return node.changes().healing();
+        return node.changes().repair();
     }
 
     @Override

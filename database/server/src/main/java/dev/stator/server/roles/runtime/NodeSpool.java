@@ -1,7 +1,7 @@
 package dev.stator.server.roles.runtime;
 
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.spool.PlaceCheck;
+import dev.stator.archive.spool.LocationCheck;
 import dev.stator.archive.spool.Spool;
 import dev.stator.archive.spool.SpoolHost;
 import dev.stator.archive.spool.SpoolOptions;
@@ -41,7 +41,7 @@ public final class NodeSpool implements AutoCloseable {
     private final long settleLagMicros;
     private final Spool spool;
     private final Uploader uploader;
-    private final PlaceCheck place;
+    private final LocationCheck place;
     private final StepThread uploads;
     private final ClusterNews news;
 
@@ -92,7 +92,7 @@ public final class NodeSpool implements AutoCloseable {
                         TimeUnit.MILLISECONDS.toNanos(archive.uploadPeriodMillis()),
                         settleLagMicros);
         this.place =
-                new PlaceCheck(
+                new LocationCheck(
                         epoch -> new Epoch(setup.store(), setup.seal(), setup.cluster(), epoch),
                         archive.location());
         this.uploader = new Uploader(spool, host, setup, shards, System.nanoTime());
@@ -126,15 +126,15 @@ public final class NodeSpool implements AutoCloseable {
 
     /** Takes the orders of auto-admin. It does not wait. */
     public void obey(ArchiveOrders orders) {
-        uploader.obey(orders);
-        if (place.obey(orders)) {
+        uploader.apply(orders);
+        if (place.apply(orders)) {
             uploads.wake();
         }
     }
 
     /** Returns the present state, to any thread. It does not wait. */
     public ArchiveReport report() {
-        return place.added(uploader.report());
+        return place.withError(uploader.report());
     }
 
     SpoolIntake intake() {

@@ -1,7 +1,7 @@
 package dev.stator.server.roles.runtime;
 
 import dev.stator.archive.read.ArchiveReader;
-import dev.stator.archive.scrub.ArchiveWitness;
+import dev.stator.archive.scrub.ScrubArchiveReader;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
@@ -32,7 +32,7 @@ public final class NodeWitness implements AutoCloseable {
     private static final long IDLE_SECONDS = 60;
 
     private final String name;
-    private final ArchiveWitness witness;
+    private final ScrubArchiveReader witness;
     private final ThreadPoolExecutor thread;
 
     /** Returns empty if the node has no archive. */
@@ -46,7 +46,7 @@ public final class NodeWitness implements AutoCloseable {
         this.name = name;
         String cluster = archive.cluster().toString();
         this.witness =
-                new ArchiveWitness(
+                new ScrubArchiveReader(
                         epoch ->
                                 new ArchiveReader(
                                         new Epoch(archive.store(), archive.seal(), cluster, epoch),
@@ -64,11 +64,11 @@ public final class NodeWitness implements AutoCloseable {
     }
 
     public void obey(ArchiveOrders orders) {
-        witness.obey(orders);
+        witness.apply(orders);
     }
 
-    public ArchiveReport.Doubts doubts() {
-        return witness.doubts();
+    public ArchiveReport.ScrubRequests doubts() {
+        return witness.scrubRequests();
     }
 
     /**

@@ -41,7 +41,7 @@ public record OwnReplicas(
                         shard -> shard.scrubs(groups, order),
                         all -> reply.accept(new AdminResponse.Scrubs(isOn, all, files.report())));
             }
-            case AdminRequest.ToEachWatch _ -> reply.accept(Compatibility.answerOfOlder(request));
+            case AdminRequest.ToEachMonitor _ -> reply.accept(Compatibility.answerOfOlder(request));
             case AdminRequest.DescribeConsumption asked -> meter.describe(asked, reply);
             case AdminRequest.CountReplicas _ ->
                     gather(shard -> shard.status().result(), all -> reply.accept(counts(all)));
@@ -73,7 +73,7 @@ public record OwnReplicas(
         int leads = 0;
         for (ReplicaStatus replica : replicas) {
             switch (replica.content()) {
-                case WHOLE, LACKS_RECORDS -> whole++;
+                case INTACT, LACKS_RECORDS -> whole++;
                 case INCOMPLETE ->
                         whole += replica.configuration().all().contains(logReplica) ? 1 : 0;
                 case DAMAGED, STOPPED -> damaged++;

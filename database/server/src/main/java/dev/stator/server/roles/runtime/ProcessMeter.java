@@ -1,6 +1,6 @@
 package dev.stator.server.roles.runtime;
 
-import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
@@ -78,14 +78,14 @@ public final class ProcessMeter {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
     public void describe(
-            WatchCall.DescribeTableMetrics asked,
+            MonitorCall.DescribeTableMetrics asked,
             long uptimeSeconds,
             Consumer<AdminResponse> reply) {
         handedOver().thenRunAsync(() -> reply.accept(history(asked, uptimeSeconds)));
     }
 
     private AdminResponse.TableMetrics history(
-            WatchCall.DescribeTableMetrics asked, long uptimeSeconds) {
+            MonitorCall.DescribeTableMetrics asked, long uptimeSeconds) {
         synchronized (book) {
             return new AdminResponse.TableMetrics(
                     uptimeSeconds, book.isFull(), book.history(asked, System.currentTimeMillis()));

@@ -1,7 +1,7 @@
 package dev.stator.server.roles.runtime;
 
 import dev.stator.storageengine.disk.DiskSpace;
-import dev.stator.storageengine.disk.Reserve;
+import dev.stator.storageengine.disk.SpaceReserve;
 import dev.stator.storageengine.store.StoreFullException;
 import java.io.IOException;
 import java.util.Optional;
@@ -10,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats work that finds the disk full: at once with a part of the node's {@link Reserve}, and
- * without one until there is room. Used by any thread.
+ * Repeats work that finds the disk full: at once with a part of the node's {@link SpaceReserve},
+ * and without one until there is room. Used by any thread.
  */
 public final class Room {
     private static final long RETRY_MILLIS = 200;
     private static final Logger LOG = LoggerFactory.getLogger(Room.class);
 
-    private final Optional<Reserve> reserve;
+    private final Optional<SpaceReserve> reserve;
     private final Action beforeWrites;
     private final AtomicInteger waitingStoreCalls = new AtomicInteger();
     private volatile boolean mayWait;
@@ -32,14 +32,14 @@ public final class Room {
         void run() throws IOException;
     }
 
-    public Room(Optional<Reserve> reserve) {
+    public Room(Optional<SpaceReserve> reserve) {
         this(reserve, () -> {});
     }
 
     /**
      * @param beforeWrites runs before all work, which fails or waits with it
      */
-    public Room(Optional<Reserve> reserve, Action beforeWrites) {
+    public Room(Optional<SpaceReserve> reserve, Action beforeWrites) {
         this.reserve = reserve;
         this.beforeWrites = beforeWrites;
     }
@@ -139,7 +139,7 @@ public final class Room {
         return waitingStoreCalls.get() > 0;
     }
 
-    Optional<Reserve> reserve() {
+    Optional<SpaceReserve> reserve() {
         return reserve;
     }
 

@@ -53,7 +53,7 @@ final class ScanLanes {
     }
 
     private final class Account {
-        private final FairQueue<Account>.Flow flow = turns.newFlow(this, 1);
+        private final FairQueue<Account>.SubQueue flow = turns.newSubQueue(this, 1);
 
         // The scans that their lanes have let pass, and that wait for a thread.
         private final Queue<Scan> quick = new ArrayDeque<>();

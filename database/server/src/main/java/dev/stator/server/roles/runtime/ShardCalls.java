@@ -72,9 +72,9 @@ final class ShardCalls implements EventLoop.Calls {
         }
     }
 
-    /** See {@link ClientCalls#leaving}. */
+    /** See {@link ClientCalls#onSend}. */
     void leaving(Envelope envelope) {
-        queue.leaving(envelope);
+        queue.onSend(envelope);
     }
 
     void onTick() {

@@ -154,7 +154,7 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
     }
 
     private void take(Envelope envelope) {
-        if (envelope.message() instanceof Message.Bundle(var messages)) {
+        if (envelope.message() instanceof Message.MessageBatch(var messages)) {
             for (Message message : messages) {
                 shard.onMessage(
                         new Envelope(envelope.from(), envelope.to(), message), loop.nowNanos());
@@ -255,7 +255,7 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
     }
 
     @Override
-    public void mark(Marks.Order order, Runnable then) {
+    public void collectWatermarks(Marks.Order order, Runnable then) {
         loop.execute(() -> {
             shard.mark(order, loop.nowNanos());
             then.run();
@@ -263,7 +263,7 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
     }
 
     @Override
-    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+    public void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
         resume(() -> shard.orderBases(orders, listener));
     }
 

@@ -1,6 +1,6 @@
 package dev.stator.server.roles.runtime;
 
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.storageengine.store.CorruptStoreException;
@@ -41,7 +41,7 @@ final class ShardScans {
         readers.get().scan(tableOf(scan.range()), scan.account(), () -> read(reading, damaged));
     }
 
-    void scan(ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged) {
+    void scan(ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
         long deadlineNanos =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waiter.timeLeftMillis());
         Read reading =

@@ -1,7 +1,7 @@
 package dev.stator.server.roles.runtime;
 
 import dev.stator.storageengine.disk.DiskSpace;
-import dev.stator.storageengine.disk.Reserve;
+import dev.stator.storageengine.disk.SpaceReserve;
 import dev.stator.storageengine.store.PartitionStore;
 import dev.stator.storageengine.store.StoreSpace;
 import java.io.IOException;
@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shares out the free space of a node's disk. It tells the store what compactions may write, builds
- * the {@link Reserve} and releases it for the store, and has the WAL shrink while the disk is full.
- * It has a thread of its own, since the threads of WAL and store may wait for room.
+ * the {@link SpaceReserve} and releases it for the store, and has the WAL shrink while the disk is
+ * full. It has a thread of its own, since the threads of WAL and store may wait for room.
  */
 public final class SpaceKeeper implements AutoCloseable {
     private static final long LOOK_EVERY_MILLIS = 250;
@@ -99,22 +99,22 @@ public final class SpaceKeeper implements AutoCloseable {
     }
 
     /** Returns how much the reserve lacks. */
-    private long tend(Reserve reserve, StoreSpace stored, DiskSpace disk) throws IOException {
+    private long tend(SpaceReserve reserve, StoreSpace stored, DiskSpace disk) throws IOException {
         long wantedFreeBytes = stored.wantedBytes();
         if (room.storeWaits()) {
             // RocksDB tries to recover once a whole memtable fits.
             long flushBytes = Math.max(memtableBytes, stored.unflushedBytes());
-            wantedFreeBytes = Math.max(wantedFreeBytes, flushBytes + Reserve.FILE_BYTES);
+            wantedFreeBytes = Math.max(wantedFreeBytes, flushBytes + SpaceReserve.FILE_BYTES);
         }
         long wantedBytes = reserveBytes(stored, disk);
         long freeBytes = disk.freeBytes();
         if (freeBytes < wantedFreeBytes) {
             while (freeBytes < wantedFreeBytes && reserve.release()) {
-                freeBytes += Reserve.FILE_BYTES;
+                freeBytes += SpaceReserve.FILE_BYTES;
             }
         } else if (reserve.sizeBytes() < wantedBytes
                 && free.hasRoomToFlush()
-                && freeBytes >= wantedFreeBytes + 2 * Reserve.FILE_BYTES) {
+                && freeBytes >= wantedFreeBytes + 2 * SpaceReserve.FILE_BYTES) {
             reserve.grow();
         }
         return Math.max(0, wantedBytes - reserve.sizeBytes());
@@ -128,7 +128,7 @@ public final class SpaceKeeper implements AutoCloseable {
                         Math.min(
                                 2 * memtableBytes + RESERVE_EXTRA_BYTES,
                                 disk.totalBytes() / PART_OF_DISK));
-        return Math.max(1, bytes / Reserve.FILE_BYTES) * Reserve.FILE_BYTES;
+        return Math.max(1, bytes / SpaceReserve.FILE_BYTES) * SpaceReserve.FILE_BYTES;
     }
 
     @Override

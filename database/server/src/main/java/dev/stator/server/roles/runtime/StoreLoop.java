@@ -273,7 +273,7 @@ public final class StoreLoop implements AutoCloseable {
 
     /** Gives the change log an entry at once, so that it can be read. By the group's thread. */
     public void log(GroupId group, LogEntry entry) {
-        changes.give(group, entry, System.currentTimeMillis());
+        changes.add(group, entry, System.currentTimeMillis());
     }
 
     /** Of a value it is the whole array that stays. */
@@ -580,7 +580,7 @@ public final class StoreLoop implements AutoCloseable {
             SortedMap<Long, StorePosition> positions = room.forStore(store::flush);
             positions.forEach((group, position) -> lsns.put(group, position.appliedLsn()));
             if (mayBeWhole && store.wasReplaced() && isWhole(positions.values())) {
-                store.whole();
+                store.onAllReplicasIntact();
             }
             changes.flush();
             listener.flushSpool();
@@ -593,16 +593,16 @@ public final class StoreLoop implements AutoCloseable {
     private void tidy() throws IOException {
         Set<Long> hosted = store.appliedPositions().keySet();
         long now = System.currentTimeMillis();
-        backlog.tidy(now, listener.spareBytes()); // First: the others may wait for its room.
+        backlog.cleanUp(now, listener.spareBytes()); // First: the others may wait for its room.
         if (listener.hasRoomToFlush()) {
-            changes.tidy(now, hosted::contains);
+            changes.cleanUp(now, hosted::contains);
         } else {
             changes.deleteOld(now, hosted::contains);
         }
     }
 
     private static boolean isWhole(Collection<StorePosition> positions) {
-        return positions.stream().noneMatch(StorePosition::isVoid);
+        return positions.stream().noneMatch(StorePosition::isNoStore);
     }
 
     @Override

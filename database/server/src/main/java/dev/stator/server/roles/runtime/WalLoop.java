@@ -135,7 +135,7 @@ public final class WalLoop implements RecordLog {
     private void idle() throws IOException {
         parking.park(this::hasNothingToDo, SETTLE_AFTER_NANOS);
         if (hasNothingToDo()) {
-            wal.settle();
+            wal.writeSyncPoint();
             parking.park(this::hasNothingToDo, Long.MAX_VALUE);
         }
     }

@@ -7,10 +7,10 @@ import dev.stator.archive.importexport.Bucket;
 import dev.stator.archive.importexport.BucketException;
 import dev.stator.archive.objects.StoreCalls;
 import dev.stator.consumers.triggers.FunctionPort;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.Bytes;
 import dev.stator.protocol.importexport.BucketPath;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.router.consumertable.FailureDestination;
 import dev.stator.router.consumertable.Mapping;
 import dev.stator.server.config.FunctionEntry;
@@ -186,13 +186,13 @@ final class Invoker implements FunctionPort, AutoCloseable {
                             .open(
                                     record.mapping().accountId(),
                                     new BucketPath(name, Optional.empty(), Optional.empty()));
-            bucket.write(record.key(), record.content(), TransferSpec.Sse.NONE);
+            bucket.write(record.key(), record.content(), ImportExportSpec.Sse.NONE);
             return Optional.empty();
         } catch (IOException e) {
             log("bucket " + name, String.valueOf(e.getMessage()));
             return Optional.of(
                     e instanceof BucketException
-                            ? Shown.text(String.valueOf(e.getMessage()), LOGGED_LENGTH_MAX)
+                            ? DisplayText.text(String.valueOf(e.getMessage()), LOGGED_LENGTH_MAX)
                             : "the bucket is unreachable");
         }
     }
@@ -231,8 +231,8 @@ final class Invoker implements FunctionPort, AutoCloseable {
         if (!threads.isShutdown() && logged.add(subject)) {
             LOG.warn(
                     "a trigger's call of the {} failed: {}",
-                    Shown.text(subject),
-                    Shown.text(details, LOGGED_LENGTH_MAX));
+                    DisplayText.text(subject),
+                    DisplayText.text(details, LOGGED_LENGTH_MAX));
             inLoop(() ->
                     loop.schedule(() -> logged.remove(subject), LOG_EVERY_MILLIS, MILLISECONDS));
         }

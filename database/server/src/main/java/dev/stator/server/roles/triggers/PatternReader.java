@@ -1,6 +1,6 @@
 package dev.stator.server.roles.triggers;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.server.roles.triggers.EventPattern.All;
 import dev.stator.server.roles.triggers.EventPattern.Any;
 import dev.stator.server.roles.triggers.EventPattern.Leaf;
@@ -80,7 +80,9 @@ final class PatternReader {
             } else {
                 require(
                         value.isObject() || (value.isArray() && !value.isEmpty()),
-                        "'" + Shown.text(name) + "' must be an object or an array with values");
+                        "'"
+                                + DisplayText.text(name)
+                                + "' must be an object or an array with values");
                 parts.add(
                         new Member(
                                 name, value.isObject() ? object(value, depth + 1) : leaf(value)));
@@ -172,7 +174,7 @@ final class PatternReader {
         BiPredicate<String, String> test = TEXT_TESTS.get(operator);
         if (test == null) {
             throw new IllegalArgumentException(
-                    "the operator '" + Shown.text(operator) + "' is not supported");
+                    "the operator '" + DisplayText.text(operator) + "' is not supported");
         }
         JsonNode folded = operand.path("equals-ignore-case");
         if (folded.isString() && operand.size() == 1 && !operator.equals("equals-ignore-case")) {

@@ -126,7 +126,7 @@ public final class Triggers implements AutoCloseable {
         if (isStarted) {
             loop.execute(() -> {
                 run();
-                Optional.ofNullable(running).ifPresent(parts -> parts.consumer.look());
+                Optional.ofNullable(running).ifPresent(parts -> parts.consumer.refresh());
             });
         }
     }

@@ -16,7 +16,7 @@ import dev.stator.model.policy.Principal;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableName;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.router.operations.globaltables.PeerRequest;
@@ -161,7 +161,7 @@ public final class AuditedCall {
     /** A router is about to run this request to the control plane. */
     public synchronized void begins(ApiRequest request) {
         isOf(request.operation(), !request.operation().isReadOnly());
-        if (request instanceof PeerRequest(String fromRegion, PeerCall<?> call)) {
+        if (request instanceof PeerRequest(String fromRegion, RemoteCall<?> call)) {
             peerRegion = fromRegion;
             parameters
                     .put("tableName", call.target().tableName())

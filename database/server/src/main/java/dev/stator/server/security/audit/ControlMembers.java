@@ -100,7 +100,7 @@ final class ControlMembers {
                     texts.put(
                             name,
                             to - from > bytesMax
-                                    ? LEFT_OUT.written()
+                                    ? LEFT_OUT.serialize()
                                     : new String(body, from, to - from, StandardCharsets.UTF_8));
                 }
             }

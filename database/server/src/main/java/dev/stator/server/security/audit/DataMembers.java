@@ -169,7 +169,7 @@ public final class DataMembers {
 
     private void add(String table, Fields entry) {
         if (entries.size() < ENTRIES_MAX && isRecorded.test(tableIn(table))) {
-            length += entry.json().written().length();
+            length += entry.json().serialize().length();
             entries.add(
                     new Json.Obj(
                             entry.members().stream()

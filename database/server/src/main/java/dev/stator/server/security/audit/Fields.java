@@ -75,7 +75,7 @@ final class Fields {
 
     /** Returns one line of printable ASCII, so that no text of a client acts on a terminal. */
     byte[] line() {
-        String text = json().written();
+        String text = json().serialize();
         StringBuilder line = new StringBuilder(text.length() + 1);
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -78,7 +78,7 @@ final class RightsFile {
         Path draft = path.resolveSibling(".rights.new");
         Files.deleteIfExists(draft);
         Files.createFile(draft, AuditFiles.permissions(draft, "rw-r-----"));
-        Files.write(draft, new Json.Arr(fields).written().getBytes(UTF_8));
+        Files.write(draft, new Json.Arr(fields).serialize().getBytes(UTF_8));
         Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
     }
 

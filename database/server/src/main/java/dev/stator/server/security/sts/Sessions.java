@@ -3,8 +3,8 @@ package dev.stator.server.security.sts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.model.policy.ConditionKey;
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import dev.stator.model.policy.Principal;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Credential;
@@ -164,7 +164,7 @@ public final class Sessions {
                         .review()
                         .mistakes()
                         .stream()
-                        .map(Mistake::line)
+                        .map(PolicyMistake::line)
                         .toList();
         if (rules.isStrict() && !mistakes.isEmpty()) {
             throw new StsException("MalformedPolicyDocument", mistakes.getFirst());

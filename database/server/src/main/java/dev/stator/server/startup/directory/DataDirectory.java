@@ -24,7 +24,7 @@ public final class DataDirectory implements AutoCloseable {
     private final List<Path> created;
 
     /** Is present once a run may have written to the directory. */
-    private Optional<IdentityFiles.Before> before = Optional.empty();
+    private Optional<IdentityFiles.PriorState> before = Optional.empty();
 
     private DataDirectory(FileDisk disk, List<Path> created) {
         this.disk = disk;
@@ -56,7 +56,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Saves the state that {@link #restore} needs. Call it before the first write of a run. */
     void noteStateBeforeRun() throws IOException {
-        before = Optional.of(identityFiles().beforeRun());
+        before = Optional.of(identityFiles().priorState());
     }
 
     /**
@@ -70,7 +70,7 @@ public final class DataDirectory implements AutoCloseable {
         boolean wasInterrupted = Thread.interrupted();
         try {
             if (before.isPresent()) {
-                identityFiles().undoRun(before.get(), isRefused);
+                identityFiles().undoStart(before.get(), isRefused);
             }
             disk.closeWithoutTrace();
             for (Path directory : created) {

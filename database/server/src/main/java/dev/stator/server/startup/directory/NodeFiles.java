@@ -1,9 +1,9 @@
 package dev.stator.server.startup.directory;
 
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.identity.PeerRuns;
+import dev.stator.bootstrap.identity.PeerIncarnations;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.JavaProperty;
@@ -22,8 +22,8 @@ import dev.stator.storageengine.changelog.ChangeLogOptions;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.DiskSpace;
 import dev.stator.storageengine.disk.MemoryDisk;
-import dev.stator.storageengine.disk.Reserve;
 import dev.stator.storageengine.disk.SlowDisk;
+import dev.stator.storageengine.disk.SpaceReserve;
 import dev.stator.storageengine.disk.VolatileDisk;
 import dev.stator.storageengine.store.MemoryPartitionStore;
 import dev.stator.storageengine.store.PartitionStore;
@@ -87,8 +87,8 @@ public final class NodeFiles implements AutoCloseable {
     private final Optional<FreeSpace> freeSpace;
     private final Optional<Path> path;
     private final boolean hostReplicas;
-    private final RunHistory runs;
-    private final PeerRuns peerRuns;
+    private final IncarnationHistory runs;
+    private final PeerIncarnations peerRuns;
     private final StoredIdentity identity;
     private final OptionalLong lastGroupLost;
 
@@ -102,20 +102,21 @@ public final class NodeFiles implements AutoCloseable {
         this.freeSpace = path.filter(_ -> hostReplicas).map(FreeSpace::of);
         this.failingDisk = directory;
         this.hostReplicas = hostReplicas;
-        IdentityFiles.Run run =
+        IdentityFiles.PlannedStart run =
                 new IdentityFiles(directory)
-                        .planRun(UUID.randomUUID(), new SecureRandom().nextLong());
+                        .planStart(UUID.randomUUID(), new SecureRandom().nextLong());
         NodeIdentity found = run.identity();
         this.identity = new StoredIdentity(directory, found);
         this.room =
                 new Room(
                         path.isPresent()
-                                ? Optional.of(new Reserve(path.get().resolve(RESERVE_DIRECTORY)))
+                                ? Optional.of(
+                                        new SpaceReserve(path.get().resolve(RESERVE_DIRECTORY)))
                                 : Optional.empty(),
                         identity::recordLevel);
         this.disk = new WaitingDisk(directory, room);
-        this.runs = run.runs();
-        this.peerRuns = PeerRuns.open(new WaitingDisk(directory, room.withoutWaiting()));
+        this.runs = run.incarnations();
+        this.peerRuns = PeerIncarnations.open(new WaitingDisk(directory, room.withoutWaiting()));
         this.lastGroupLost =
                 hostReplicas ? Replacement.lastGroupLost(directory) : OptionalLong.empty();
         this.loggedGroups =
@@ -168,7 +169,7 @@ public final class NodeFiles implements AutoCloseable {
      * for room from here on. Any other node fails, because it can start elsewhere.
      */
     public NodeFiles beginRun() throws IOException {
-        room.setWaiting(failingDisk.list().contains(IdentityFiles.GENESIS_FILE));
+        room.setWaiting(failingDisk.list().contains(IdentityFiles.CLUSTER_FILE));
         room.inFiles(failingDisk, () -> runs.store(failingDisk));
         return this;
     }
@@ -259,10 +260,10 @@ public final class NodeFiles implements AutoCloseable {
     public static List<String> identityFiles() {
         return List.of(
                 NodeIdentity.FILE_NAME,
-                RunHistory.FILE_NAME,
-                PeerRuns.FILE_NAME,
+                IncarnationHistory.FILE_NAME,
+                PeerIncarnations.FILE_NAME,
                 Replacement.FILE_NAME,
-                IdentityFiles.GENESIS_FILE,
+                IdentityFiles.CLUSTER_FILE,
                 IdentityFiles.NODES_FILE);
     }
 
@@ -272,7 +273,7 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Returns the runs of this node, including the present one. */
-    public RunHistory runs() {
+    public IncarnationHistory runs() {
         return runs;
     }
 
@@ -294,13 +295,13 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Returns the known runs of other nodes. Its writes fail instead of waiting for room. */
-    public PeerRuns peerRuns() {
+    public PeerIncarnations peerRuns() {
         return peerRuns;
     }
 
-    /** See {@link IdentityFiles#markForgetful}. */
+    /** See {@link IdentityFiles#markStaleCopy}. */
     public void markForgetful(String reason) throws IOException {
-        new IdentityFiles(disk()).markForgetful(reason);
+        new IdentityFiles(disk()).markStaleCopy(reason);
     }
 
     /** Returns the object through which writers wait for space on a full disk. */

@@ -1,7 +1,7 @@
 package dev.stator.server.startup.embedded;
 
-import dev.stator.bootstrap.formation.Genesis;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.Invariants;
@@ -79,7 +79,7 @@ final class EmbeddedNodes implements AutoCloseable {
             ProcessMeter meter) {}
 
     private final ZoneDirectories zones;
-    private final Genesis genesis;
+    private final InitialCluster genesis;
     private final Shared shared;
     private final VectorCache vectors;
     private final Consumer<String> allStopped;
@@ -102,7 +102,10 @@ final class EmbeddedNodes implements AutoCloseable {
      * @param allStopped receives the reason when the last node has stopped for good
      */
     EmbeddedNodes(
-            ZoneDirectories zones, Genesis genesis, Shared shared, Consumer<String> allStopped) {
+            ZoneDirectories zones,
+            InitialCluster genesis,
+            Shared shared,
+            Consumer<String> allStopped) {
         this.zones = zones;
         this.genesis = genesis;
         this.shared = shared;
@@ -116,11 +119,11 @@ final class EmbeddedNodes implements AutoCloseable {
     }
 
     void start() throws StartException, InterruptedException {
-        List<Genesis.Founder> members =
+        List<InitialCluster.InitialNode> members =
                 genesis.members().stream()
                         .filter(member -> zones.files().containsKey(member.name()))
                         .toList();
-        Map<Genesis.Founder, IOException> failures = new LinkedHashMap<>();
+        Map<InitialCluster.InitialNode, IOException> failures = new LinkedHashMap<>();
         SideBySide.open(members, member -> open(member, filesOf(member)))
                 .forEach((member, outcome) -> {
                     switch (outcome) {
@@ -128,14 +131,14 @@ final class EmbeddedNodes implements AutoCloseable {
                         case Outcome.Failed<NodeRuntime>(var cause) -> failures.put(member, cause);
                     }
                 });
-        for (Map.Entry<Genesis.Founder, IOException> failure : failures.entrySet()) {
+        for (Map.Entry<InitialCluster.InitialNode, IOException> failure : failures.entrySet()) {
             String zone = failure.getKey().name();
             if (!StartFailures.isDamage(failure.getValue())) {
                 throw StartFailures.ofDirectory(zones.directory(zone), failure.getValue());
             }
             zones.lose(zone, String.valueOf(failure.getValue().getMessage()));
         }
-        for (Genesis.Founder member : genesis.members()) {
+        for (InitialCluster.InitialNode member : genesis.members()) {
             if (zones.isVacant(member.name())) {
                 fill(member);
             }
@@ -157,13 +160,13 @@ final class EmbeddedNodes implements AutoCloseable {
     /**
      * Restores the identity of a member with an emptied directory from what the other nodes know.
      */
-    private void fill(Genesis.Founder member) throws StartException {
+    private void fill(InitialCluster.InitialNode member) throws StartException {
         try {
             long lastGroup = nodes.stream().mapToLong(NodeRuntime::lastGroup).max().orElseThrow();
-            RunHistory lastRun =
+            IncarnationHistory lastRun =
                     nodes.stream()
                             .flatMap(other -> other.lastRunOf(member.node()).stream())
-                            .max(Comparator.comparingLong(RunHistory::incarnation))
+                            .max(Comparator.comparingLong(IncarnationHistory::incarnation))
                             .orElseThrow(() -> new IOException("no other zone knows it"));
             NodeFiles files = zones.fill(member, genesis, lastRun, lastGroup);
             for (NodeRuntime other : nodes) {
@@ -179,11 +182,12 @@ final class EmbeddedNodes implements AutoCloseable {
         }
     }
 
-    private NodeFiles filesOf(Genesis.Founder member) {
+    private NodeFiles filesOf(InitialCluster.InitialNode member) {
         return Objects.requireNonNull(zones.files().get(member.name()));
     }
 
-    private NodeRuntime open(Genesis.Founder member, NodeFiles files) throws IOException {
+    private NodeRuntime open(InitialCluster.InitialNode member, NodeFiles files)
+            throws IOException {
         List<ClusterNode> cluster = genesis.nodes();
         // MemDS and auto-admin come last, and so share the thread of the first shard.
         int first = genesis.members().indexOf(member) * shared.shards();
@@ -223,7 +227,7 @@ final class EmbeddedNodes implements AutoCloseable {
     }
 
     /** Handles the failure of a node. It runs on a thread of that node. */
-    private synchronized void stopped(Genesis.Founder member, Throwable cause) {
+    private synchronized void stopped(InitialCluster.InitialNode member, Throwable cause) {
         shared.transport().remove(member.node());
         if (isClosing()) {
             return;
@@ -244,7 +248,7 @@ final class EmbeddedNodes implements AutoCloseable {
         return closing.getCount() == 0;
     }
 
-    private synchronized void stayStopped(Genesis.Founder member, Throwable cause) {
+    private synchronized void stayStopped(InitialCluster.InitialNode member, Throwable cause) {
         stoppedForGood++;
         LOG.error(
                 "the node of zone {} has stopped; {} of {} continue",
@@ -256,7 +260,7 @@ final class EmbeddedNodes implements AutoCloseable {
         }
     }
 
-    private void startAgain(Genesis.Founder member) {
+    private void startAgain(InitialCluster.InitialNode member) {
         NodeRuntime before =
                 nodes.stream()
                         .filter(node -> node.nodeId().equals(member.node()))
@@ -296,7 +300,7 @@ final class EmbeddedNodes implements AutoCloseable {
         }
     }
 
-    private void replace(NodeRuntime before, Genesis.Founder member) throws IOException {
+    private void replace(NodeRuntime before, InitialCluster.InitialNode member) throws IOException {
         NodeFiles files = NodeFiles.open(zones.directory(member.name()));
         NodeRuntime node;
         try {

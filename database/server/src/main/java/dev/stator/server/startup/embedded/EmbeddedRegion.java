@@ -1,6 +1,6 @@
 package dev.stator.server.startup.embedded;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.NodeList;
@@ -74,7 +74,7 @@ final class EmbeddedRegion {
     private final DefaultEventLoop watchLoop = new DefaultEventLoop();
     private final Watch watch;
     private final OutageWatch outages;
-    private final Genesis genesis;
+    private final InitialCluster genesis;
     private final Routers routers;
     private final BackgroundParts background;
     private @Nullable EmbeddedNodes nodes;

@@ -87,7 +87,7 @@ record RegionPlan(
         return Files.exists(directory.resolve(NodeIdentity.FILE_NAME))
                 || EmbeddedConfig.ZONES.stream()
                         .map(zone -> directory.resolve(EmbeddedConfig.directoryOf(zone)))
-                        .anyMatch(zone -> Files.exists(zone.resolve(IdentityFiles.GENESIS_FILE)));
+                        .anyMatch(zone -> Files.exists(zone.resolve(IdentityFiles.CLUSTER_FILE)));
     }
 
     private static List<String> regionsIn(Path root) {

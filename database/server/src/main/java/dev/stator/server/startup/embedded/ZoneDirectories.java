@@ -1,10 +1,10 @@
 package dev.stator.server.startup.embedded;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.identity.PeerRuns;
+import dev.stator.bootstrap.identity.PeerIncarnations;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.replication.Invariants;
 import dev.stator.server.config.DataLocation;
@@ -50,7 +50,7 @@ final class ZoneDirectories {
     private final Map<String, String> lost = new LinkedHashMap<>();
 
     /** What damaged zones know of the others' runs. It still reveals an older copy. */
-    private final Map<String, PeerRuns> damagedWitnesses = new LinkedHashMap<>();
+    private final Map<String, PeerIncarnations> damagedWitnesses = new LinkedHashMap<>();
 
     /** The zones whose directories were deleted or emptied. */
     private final Set<String> vacant = new LinkedHashSet<>();
@@ -87,9 +87,9 @@ final class ZoneDirectories {
      * Opens the directories and returns their genesis. If none belongs to a cluster, it forms a new
      * one.
      */
-    Genesis open() throws StartException, InterruptedException {
+    InitialCluster open() throws StartException, InterruptedException {
         refuseDirectoryOfNode();
-        Genesis genesis;
+        InitialCluster genesis;
         try {
             genesis = openAndForm();
             loseOlderCopies();
@@ -112,7 +112,7 @@ final class ZoneDirectories {
         }
     }
 
-    private void beginRuns(Genesis genesis) throws StartException, InterruptedException {
+    private void beginRuns(InitialCluster genesis) throws StartException, InterruptedException {
         Map<String, Outcome<NodeFiles>> outcomes =
                 SideBySide.open(
                         List.copyOf(files.keySet()),
@@ -135,9 +135,9 @@ final class ZoneDirectories {
     private void refuseDirectoryOfNode() throws StartException {
         if (data instanceof DataLocation.Directory(Path root)
                 && Files.exists(root.resolve(NodeIdentity.FILE_NAME))
-                && Files.exists(root.resolve(RunHistory.FILE_NAME))
+                && Files.exists(root.resolve(IncarnationHistory.FILE_NAME))
                 && EmbeddedConfig.ZONES.stream()
-                        .noneMatch(zone -> has(zone, IdentityFiles.GENESIS_FILE))) {
+                        .noneMatch(zone -> has(zone, IdentityFiles.CLUSTER_FILE))) {
             throw new StartException(
                     new StartFailure.NotInCluster(
                             "the data directory %s is that of a single node: start it with 'stator node', or give the directory that holds zone-a, zone-b and zone-c"
@@ -158,10 +158,10 @@ final class ZoneDirectories {
         }
     }
 
-    private Genesis openAndForm() throws StartException, InterruptedException {
+    private InitialCluster openAndForm() throws StartException, InterruptedException {
         boolean formed =
                 EmbeddedConfig.ZONES.stream()
-                        .anyMatch(zone -> has(zone, IdentityFiles.GENESIS_FILE));
+                        .anyMatch(zone -> has(zone, IdentityFiles.CLUSTER_FILE));
         List<String> present = new ArrayList<>();
         for (String zone : EmbeddedConfig.ZONES) {
             if (formed && !has(zone, NodeIdentity.FILE_NAME)) {
@@ -202,7 +202,11 @@ final class ZoneDirectories {
      * @param lastRun the member's latest run that the other nodes know
      * @param lastGroup the highest group id of which the member may have had a replica
      */
-    NodeFiles fill(Genesis.Founder member, Genesis genesis, RunHistory lastRun, long lastGroup)
+    NodeFiles fill(
+            InitialCluster.InitialNode member,
+            InitialCluster genesis,
+            IncarnationHistory lastRun,
+            long lastGroup)
             throws IOException, StartException {
         Invariants.check(
                 isVacant(member.name()) && !files.containsKey(member.name()),
@@ -249,7 +253,7 @@ final class ZoneDirectories {
         try {
             FileDisk disk = FileDisk.open(directory(zone));
             try {
-                damagedWitnesses.put(zone, PeerRuns.open(disk));
+                damagedWitnesses.put(zone, PeerIncarnations.open(disk));
             } finally {
                 disk.closeWithoutTrace();
             }
@@ -343,10 +347,10 @@ final class ZoneDirectories {
                 .toList();
     }
 
-    private Genesis form(boolean formed) throws StartException {
-        Optional<Genesis> known = Optional.empty();
+    private InitialCluster form(boolean formed) throws StartException {
+        Optional<InitialCluster> known = Optional.empty();
         for (Map.Entry<String, NodeFiles> node : files.entrySet()) {
-            Optional<Genesis> own = readGenesis(node.getKey(), node.getValue());
+            Optional<InitialCluster> own = readGenesis(node.getKey(), node.getValue());
             if (own.isPresent() && known.isPresent() && !own.equals(known)) {
                 throw new StartException(
                         new StartFailure.NotInCluster(
@@ -361,10 +365,10 @@ final class ZoneDirectories {
                     new StartFailure.DamagedDirectory(
                             directory(EmbeddedConfig.ZONES.getFirst()),
                             "none of the directories knows its cluster: the files '"
-                                    + IdentityFiles.GENESIS_FILE
+                                    + IdentityFiles.CLUSTER_FILE
                                     + "' are damaged"));
         }
-        Genesis genesis = known.orElseGet(this::newGenesis);
+        InitialCluster genesis = known.orElseGet(this::newGenesis);
         for (Map.Entry<String, NodeFiles> node : List.copyOf(files.entrySet())) {
             if (!genesis.lists(node.getKey(), node.getValue().nodeId())) {
                 lose(node.getKey(), "it belongs to a new node, not to the one that was here");
@@ -373,21 +377,23 @@ final class ZoneDirectories {
         return genesis;
     }
 
-    private Genesis newGenesis() {
-        List<Genesis.Founder> members = new ArrayList<>();
-        files.forEach((zone, node) -> members.add(new Genesis.Founder(zone, zone, node.nodeId())));
-        return new Genesis(UUID.randomUUID(), members, 1);
+    private InitialCluster newGenesis() {
+        List<InitialCluster.InitialNode> members = new ArrayList<>();
+        files.forEach((zone, node) ->
+                members.add(new InitialCluster.InitialNode(zone, zone, node.nodeId())));
+        return new InitialCluster(UUID.randomUUID(), members, 1);
     }
 
     /**
      * Reads a zone's genesis. A damaged file counts as missing: the genesis never changes, and the
      * other zones have it.
      */
-    private Optional<Genesis> readGenesis(String zone, NodeFiles node) throws StartException {
+    private Optional<InitialCluster> readGenesis(String zone, NodeFiles node)
+            throws StartException {
         try {
-            return new DurableFile(node.disk(), IdentityFiles.GENESIS_FILE)
+            return new DurableFile(node.disk(), IdentityFiles.CLUSTER_FILE)
                     .read()
-                    .map(Genesis::decode);
+                    .map(InitialCluster::decode);
         } catch (DamagedFileException e) {
             LOG.warn("{} is written again: {}", directory(zone), e.getMessage());
             return Optional.empty();
@@ -396,10 +402,11 @@ final class ZoneDirectories {
         }
     }
 
-    private void writeGenesis(String zone, NodeFiles node, Genesis genesis) throws StartException {
+    private void writeGenesis(String zone, NodeFiles node, InitialCluster genesis)
+            throws StartException {
         try {
             if (readGenesis(zone, node).isEmpty()) {
-                new DurableFile(node.disk(), IdentityFiles.GENESIS_FILE).replace(genesis.encode());
+                new DurableFile(node.disk(), IdentityFiles.CLUSTER_FILE).replace(genesis.encode());
             }
         } catch (IOException e) {
             throw StartFailures.ofDirectory(directory(zone), e);
@@ -411,13 +418,13 @@ final class ZoneDirectories {
      * reveal.
      */
     private void loseOlderCopies() throws StartException {
-        Map<String, PeerRuns> witnesses = new LinkedHashMap<>(damagedWitnesses);
+        Map<String, PeerIncarnations> witnesses = new LinkedHashMap<>(damagedWitnesses);
         files.forEach((zone, own) -> witnesses.put(zone, own.peerRuns()));
         for (String zone : List.copyOf(files.keySet())) {
             NodeFiles own = Objects.requireNonNull(files.get(zone));
             Optional<String> witness =
                     witnesses.entrySet().stream()
-                            .filter(other -> other.getValue().isOlderCopy(idOf(own), own.runs()))
+                            .filter(other -> other.getValue().isStaleCopy(idOf(own), own.runs()))
                             .map(Map.Entry::getKey)
                             .findFirst();
             if (witness.isPresent()) {
@@ -434,7 +441,7 @@ final class ZoneDirectories {
     private void introduceRuns() throws StartException {
         for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
             NodeFiles witness = zone.getValue();
-            Map<UUID, RunHistory> others = new LinkedHashMap<>();
+            Map<UUID, IncarnationHistory> others = new LinkedHashMap<>();
             files.values().forEach(node -> others.put(idOf(node), node.runs()));
             others.remove(idOf(witness));
             Path directory = directory(zone.getKey());

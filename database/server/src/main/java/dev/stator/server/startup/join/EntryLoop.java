@@ -25,10 +25,10 @@ final class EntryLoop implements EntryPort {
     /** Messages are dropped while this many events wait, and their senders retry. */
     private static final int EVENTS_MAX = 256;
 
-    private record Timer(long atNanos, Step step) {}
+    private record Timer(long atNanos, Continuation step) {}
 
     private final HelloSender sender;
-    private final BlockingQueue<Step> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Continuation> events = new LinkedBlockingQueue<>();
     private final Queue<Timer> timers =
             new PriorityQueue<>((one, other) -> Long.signum(one.atNanos() - other.atNanos()));
 
@@ -37,7 +37,7 @@ final class EntryLoop implements EntryPort {
     }
 
     /** Queues the handling of a message. Any thread may call it. */
-    void offer(Step message) {
+    void offer(Continuation message) {
         if (events.size() < EVENTS_MAX) {
             events.add(message);
         }
@@ -53,7 +53,7 @@ final class EntryLoop implements EntryPort {
      */
     void runNext() throws IOException, InterruptedException {
         Timer first = timers.peek();
-        Step event =
+        Continuation event =
                 first == null
                         ? events.take()
                         : events.poll(first.atNanos() - nanos(), TimeUnit.NANOSECONDS);
@@ -66,7 +66,7 @@ final class EntryLoop implements EntryPort {
     }
 
     @Override
-    public void after(long nanos, Step step) {
+    public void after(long nanos, Continuation step) {
         timers.add(new Timer(nanos() + nanos, step));
     }
 
@@ -82,7 +82,7 @@ final class EntryLoop implements EntryPort {
     }
 
     @Override
-    public void ask(String name, String address, byte[] question, Next<Reply> then) {
+    public void ask(String name, String address, byte[] question, Callback<Reply> then) {
         // A host name may be slow to resolve, which must not delay the other questions.
         var _ =
                 CompletableFuture.supplyAsync(

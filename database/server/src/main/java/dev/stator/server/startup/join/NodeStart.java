@@ -1,13 +1,13 @@
 package dev.stator.server.startup.join;
 
-import dev.stator.bootstrap.formation.Inquiry;
-import dev.stator.bootstrap.join.Candidate;
+import dev.stator.bootstrap.formation.StartCheckMessage;
 import dev.stator.bootstrap.join.ClusterEntry;
 import dev.stator.bootstrap.join.ClusterEntry.Entered;
 import dev.stator.bootstrap.join.EntryConfig;
-import dev.stator.bootstrap.join.EntryPort.Next;
-import dev.stator.bootstrap.join.Newcomers;
+import dev.stator.bootstrap.join.EntryPort.Callback;
 import dev.stator.bootstrap.join.StartRefusedException;
+import dev.stator.bootstrap.join.StartResponder;
+import dev.stator.bootstrap.join.StartingNode;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -86,12 +86,12 @@ public final class NodeStart {
     public Entered enter(NodeFiles files, int shards)
             throws StartException, IOException, InterruptedException {
         loop.dropMessages(); // They may be hours old, if the files have waited for room.
-        Candidate self = new Candidate(files.nodeId(), shards, UUID.randomUUID());
+        StartingNode self = new StartingNode(files.nodeId(), shards, UUID.randomUUID());
         return await(then -> entry.enter(files.disk(), self, then));
     }
 
     /** Runs the loop until a phase of the entry has passed on its result. */
-    private <T> T await(Next<Next<T>> phase)
+    private <T> T await(Callback<Callback<T>> phase)
             throws StartException, IOException, InterruptedException {
         List<T> result = new ArrayList<>();
         try {
@@ -119,10 +119,10 @@ public final class NodeStart {
             Entered entered,
             Supplier<Optional<NodeRuntime>> node,
             BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane) {
-        Newcomers newcomers = entry.receive(entered, new RunningMember(node, rpc, controlPlane));
+        StartResponder newcomers = entry.serve(entered, new RunningMember(node, rpc, controlPlane));
         rpc.onInquiry(name -> {
-            CompletableFuture<Inquiry> answer = new CompletableFuture<>();
-            newcomers.answerInquiry(name, answer::complete);
+            CompletableFuture<StartCheckMessage> answer = new CompletableFuture<>();
+            newcomers.answerStartCheck(name, answer::complete);
             return answer;
         });
         return Thread.ofPlatform().daemon().name("formation").start(this::runLoop)::interrupt;

@@ -36,9 +36,9 @@ public record OwnEntry(
         int level = featureLevel.getAsInt();
         ClusterNode wanted = level >= FeatureLevel.PLACEMENT ? place : place.inRack("");
         boolean isOutdated =
-                nodes.present()
+                nodes.current()
                         .find(place.node())
-                        .filter(known -> !known.leaving(false).equals(wanted))
+                        .filter(known -> !known.withDraining(false).equals(wanted))
                         .isPresent();
         if (isOutdated && level >= FeatureLevel.NODES_JOIN) {
             controlPlane.accept(new AdminRequest.AddNode(wanted), OwnEntry::answered);

@@ -1,7 +1,7 @@
 package dev.stator.server.startup.join;
 
-import dev.stator.bootstrap.formation.Inquiry.Activity;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.join.MemberPort;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
@@ -25,7 +25,7 @@ record RunningMember(
         BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane)
         implements MemberPort {
     @Override
-    public Optional<RunHistory> lastRunOf(NodeId other) {
+    public Optional<IncarnationHistory> lastIncarnationOf(NodeId other) {
         return node.get().flatMap(runtime -> runtime.lastRunOf(other));
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.server.startup.launch;
 
 import dev.stator.bootstrap.identity.MissingIdentityException;
-import dev.stator.bootstrap.identity.OlderCopyException;
+import dev.stator.bootstrap.identity.StaleCopyException;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.security.tls.TlsIdentity;
@@ -42,7 +42,7 @@ public final class StartFailures {
                             new StartFailure.OtherFormat(directory, reason);
                     case DamagedFileException damaged ->
                             new StartFailure.DamagedDirectory(directory, reason);
-                    case OlderCopyException older ->
+                    case StaleCopyException older ->
                             new StartFailure.DamagedDirectory(directory, reason);
                     case CorruptWalException corrupt ->
                             new StartFailure.DamagedDirectory(directory, reason);
@@ -77,7 +77,7 @@ public final class StartFailures {
     public static boolean isDamage(IOException cause) {
         return cause instanceof DamagedFileException
                 || cause instanceof MissingIdentityException
-                || cause instanceof OlderCopyException
+                || cause instanceof StaleCopyException
                 || cause instanceof CorruptWalException;
     }
 

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.process;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.join.ClusterEntry;
 import dev.stator.bootstrap.join.KnownNodes;
 import dev.stator.protocol.admin.AdminRequest;
@@ -79,7 +79,7 @@ final class ClusterMember {
     private final Connectivity network;
     private final NodeFiles files;
     private final NodeId self;
-    private final Genesis genesis;
+    private final InitialCluster genesis;
     private final KnownNodes nodes;
     private final Consumer<String> stop;
     private final AnnouncedLevels levels;
@@ -107,7 +107,7 @@ final class ClusterMember {
         this.network = network;
         this.files = files;
         this.self = files.nodeId();
-        this.genesis = entered.genesis();
+        this.genesis = entered.initialCluster();
         this.nodes = entered.nodes();
         this.stop = stop;
         // The configuration may hold the level back, but not below the directory's level.
@@ -118,7 +118,7 @@ final class ClusterMember {
         routers =
                 new Routers(
                                 self,
-                                nodes.present().nodes(),
+                                nodes.current().nodes(),
                                 resources.config().access(),
                                 false,
                                 this::sendFromRouter,
@@ -204,7 +204,7 @@ final class ClusterMember {
         var roles = new StartedRoles(runtime, canaries);
         started = Optional.of(roles);
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
-        nodes.follow(present -> know(present, roles, entry));
+        nodes.subscribe(present -> know(present, roles, entry));
         network.rpc.hasShards(ShardCount.ofNode(genesis));
         network.rpc.onMessage(
                 genesis.clusterId(),
@@ -246,7 +246,7 @@ final class ClusterMember {
     /** Returns a live view of which nodes this one reaches. */
     Hearing reachability() {
         return new Hearing(
-                nodes::present,
+                nodes::current,
                 other -> other.equals(self) || network.silentNodes.hears(other),
                 relaying::isRelayed);
     }
@@ -262,7 +262,7 @@ final class ClusterMember {
     List<Condition> compareRouters(AccessKeys keys) {
         return comparison.look(
                 keys.identities().digest(),
-                nodes.present().nodes(),
+                nodes.current().nodes(),
                 levels.inForce(),
                 System.nanoTime());
     }

@@ -55,6 +55,6 @@ record NodeNews(
 
     @Override
     public void nodesKnown(NodeList present) {
-        nodes.take(present);
+        nodes.update(present);
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.process;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.identity.NodeIdentity;
 import dev.stator.bootstrap.join.ClusterEntry;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -153,7 +153,7 @@ final class NodeProcess implements RunningServer {
         NodeFiles files = entry.openFiles();
         parts.push(files);
         mayFollowOlder =
-                files.featureLevel() < FeatureLevel.WATCH && files.lastGroupLost().isEmpty();
+                files.featureLevel() < FeatureLevel.MONITOR && files.lastGroupLost().isEmpty();
         security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
         return run(entry, files, rpc, threads);
     }
@@ -224,7 +224,7 @@ final class NodeProcess implements RunningServer {
         Endpoint bound = new Endpoint(config.self().http().host(), http.address().getPort());
         monitors.registerAlarms(bound, startedNanos, threads.rpc().next());
         Optional<MetricsEndpoint> metrics = serveMetrics(http, monitors);
-        startWatch(http, files, entered.genesis(), health);
+        startWatch(http, files, entered.initialCluster(), health);
         member.canaries().ifPresent(part -> startCanaries(part, http, health));
 
         for (BackgroundPart part : background.reversed()) {
@@ -331,7 +331,7 @@ final class NodeProcess implements RunningServer {
     }
 
     private void startWatch(
-            ClientListener server, NodeFiles files, Genesis genesis, HealthWatch health) {
+            ClientListener server, NodeFiles files, InitialCluster genesis, HealthWatch health) {
         server.server().countInto(watch.measures());
         watch.alarmOnSilences();
         boolean isRestart = files.runs().incarnation() > 1;

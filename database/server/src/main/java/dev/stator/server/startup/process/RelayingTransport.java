@@ -116,7 +116,7 @@ final class RelayingTransport implements Transport {
     }
 
     private synchronized void greeted(NodeId node, boolean isAdmitted) {
-        relay.greeted(node, isAdmitted);
+        relay.onHandshake(node, isAdmitted);
     }
 
     boolean isRelayed(NodeId node) {
@@ -131,7 +131,7 @@ final class RelayingTransport implements Transport {
     }
 
     synchronized void know(List<ClusterNode> nodes) {
-        relay.become(nodes);
+        relay.setNodes(nodes);
         paths = relay.paths();
     }
 

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +166,7 @@ final class Intrinsics {
                     if (!DISPENSABLE.matcher(name).matches()) {
                         throw e;
                     }
-                    notes.accept(Shown.text(name) + " is left out: " + e.getMessage());
+                    notes.accept(DisplayText.text(name) + " is left out: " + e.getMessage());
                 }
             }
             return members;
@@ -203,7 +203,7 @@ final class Intrinsics {
                 case UNKNOWN -> throw new UnresolvedException(arguments.asString(""));
                 default ->
                         throw new UnresolvedException(
-                                "a seed cannot resolve " + Shown.text(function));
+                                "a seed cannot resolve " + DisplayText.text(function));
             };
         }
 
@@ -211,7 +211,7 @@ final class Intrinsics {
             JsonNode definition = template.path("Conditions").path(name.asString(""));
             if (definition.isMissingNode()) {
                 throw new UnresolvedException(
-                        "there is no condition " + Shown.text(name.asString("")));
+                        "there is no condition " + DisplayText.text(name.asString("")));
             }
             return text(definition).equals("true");
         }
@@ -227,11 +227,11 @@ final class Intrinsics {
             String type = parameter.path("Type").asString("");
             // The default of a parameter from Systems Manager is a key there, and not the value.
             if (parameter.isMissingNode() || type.startsWith("AWS::SSM::Parameter::Value")) {
-                throw new UnresolvedException("only a deployment knows " + Shown.text(name));
+                throw new UnresolvedException("only a deployment knows " + DisplayText.text(name));
             }
             if (!parameter.hasNonNull("Default")) {
                 throw new UnresolvedException(
-                        "the parameter " + Shown.text(name) + " has no Default");
+                        "the parameter " + DisplayText.text(name) + " has no Default");
             }
             String text = text(parameter.path("Default"));
             return type.equals("CommaDelimitedList") || type.startsWith("List<")
@@ -307,7 +307,7 @@ final class Intrinsics {
         private JsonNode string(String text) throws UnresolvedException, SeedException {
             spend(text.length());
             if (DYNAMIC.matcher(text).find()) {
-                throw new UnresolvedException("only a deployment knows " + Shown.text(text));
+                throw new UnresolvedException("only a deployment knows " + DisplayText.text(text));
             }
             return NODES.stringNode(text);
         }

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Place;
+import dev.stator.interchange.FilePosition;
 import dev.stator.model.key.PlacementKey;
 import java.util.HashSet;
 import java.util.Set;
@@ -26,7 +26,7 @@ final class ReplacedRows {
         this.report = report;
     }
 
-    void add(PlacementKey key, Place place) {
+    void add(PlacementKey key, FilePosition place) {
         if (seen.contains(key)) {
             if (++count <= NAMED_MAX) {
                 report.accept(place + ": replaces an earlier row with the same key");

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.files.DescribedTable;
@@ -222,7 +222,7 @@ final class SeedFolder {
             report.accept(
                     entry
                             + ": rows for tables without a definition are left out: "
-                            + Shown.names(unknown));
+                            + DisplayText.names(unknown));
         }
     }
 

@@ -10,13 +10,13 @@ import dev.stator.api.shapes.TableDescription;
 import dev.stator.api.shapes.WriteRequest;
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.FilePosition;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Place;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.csv.CellType;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.files.ItemFile;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.KeyAttribute;
@@ -53,7 +53,7 @@ final class SeedItems {
     private final SequencedMap<PlacementKey, Write> batch = new LinkedHashMap<>();
     private int batchBytes;
 
-    private record Write(Place place, WriteRequest request) {}
+    private record Write(FilePosition place, WriteRequest request) {}
 
     SeedItems(LocalCalls calls, TableDescription description, Consumer<String> report) {
         this.calls = calls;
@@ -93,7 +93,7 @@ final class SeedItems {
             ItemFile items =
                     new ItemFile(
                             file,
-                            new ItemFile.Options(null, null, options, PlainTypes.NONE, table));
+                            new ItemFile.Options(null, null, options, TypeOverrides.NONE, table));
             long rows = 0;
             try (RecordReader reader = items.open(notes, bytes -> {})) {
                 for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
@@ -120,13 +120,13 @@ final class SeedItems {
                 write();
             }
             PlacementKey placement = key.placementKey(change.attributes());
-            replaced.add(placement, record.place());
-            batch.put(placement, new Write(record.place(), request));
+            replaced.add(placement, record.position());
+            batch.put(placement, new Write(record.position(), request));
             batchBytes += record.sizeBytes();
         } catch (BadRecordException e) {
-            throw new SeedException(e.place() + ": " + e.reason().withoutFlags());
+            throw new SeedException(e.position() + ": " + e.reason().withoutFlags());
         } catch (ApiException e) {
-            throw new SeedException(record.place() + ": " + e.error().message());
+            throw new SeedException(record.position() + ": " + e.error().message());
         }
     }
 
@@ -156,7 +156,7 @@ final class SeedItems {
     }
 
     /** Where the item stands for which a batch was refused: none of it was written. */
-    private Place culprit() throws InterruptedException {
+    private FilePosition culprit() throws InterruptedException {
         for (Write write : batch.values()) {
             try {
                 write(List.of(write.request));

@@ -1,7 +1,7 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Notes;
-import dev.stator.interchange.Remark;
+import dev.stator.interchange.Diagnostic;
+import dev.stator.interchange.WarningSink;
 import java.util.function.Consumer;
 
 /**
@@ -9,21 +9,21 @@ import java.util.function.Consumer;
  *
  * @param isShared whether the file is read once for each of its tables, so that no row is left out
  */
-record SeedRemarks(Consumer<String> report, boolean isShared) implements Notes {
+record SeedRemarks(Consumer<String> report, boolean isShared) implements WarningSink {
     @Override
     public void accept(String note) {
         report.accept(note);
     }
 
     @Override
-    public void remark(Remark remark) {
+    public void warn(Diagnostic remark) {
         report.accept(remark.withoutFlags());
     }
 
     @Override
-    public void otherTables(Remark remark) {
+    public void otherTables(Diagnostic remark) {
         if (!isShared) {
-            remark(remark);
+            warn(remark);
         }
     }
 }

@@ -92,7 +92,7 @@ record SeedReplicas(SequencedMap<String, LocalCalls> regions, Consumer<String> r
     private static boolean isSettled(Optional<TableDescription> table) {
         return table.filter(it -> it.tableStatus() == TableStatus.ACTIVE)
                 .flatMap(SeedReplicas::globalOf)
-                .filter(GlobalTable::isSettled)
+                .filter(GlobalTable::areAllActive)
                 .isPresent();
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.server.startup.seed;
 
 import dev.stator.api.shapes.TableDescription;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.router.consumertable.StoredMapping;
@@ -41,7 +41,7 @@ record SeedTriggers(
                 leaveOut(
                         trigger,
                         "the server has no function "
-                                + Shown.text(trigger.function())
+                                + DisplayText.text(trigger.function())
                                 + " for the seed's account; see --lambda-endpoint");
             }
         }
@@ -75,7 +75,7 @@ record SeedTriggers(
                         .formatted(
                                 trigger.origin(),
                                 found.isEmpty() ? "no queue" : "several queues",
-                                Shown.text(name)));
+                                DisplayText.text(name)));
         return trigger;
     }
 
@@ -115,7 +115,7 @@ record SeedTriggers(
                         .findFirst()
                         .orElseThrow(() ->
                                 ApiException.validation(
-                                        "the seed has no table " + Shown.text(name)));
+                                        "the seed has no table " + DisplayText.text(name)));
         if (table.request().options().stream().filter(it -> it.streamEnabled()).isEmpty()) {
             throw ApiException.validation("the table " + name + " has no StreamSpecification");
         }

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ final class ServerlessFile {
 
     private boolean isKnown(JsonNode value, String name) {
         Optional<String> reason = Intrinsics.whyUnknown(value);
-        reason.ifPresent(why -> notes.accept(Shown.text(name) + " is left out: " + why));
+        reason.ifPresent(why -> notes.accept(DisplayText.text(name) + " is left out: " + why));
         return reason.isEmpty();
     }
 

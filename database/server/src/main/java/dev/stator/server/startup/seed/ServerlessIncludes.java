@@ -1,6 +1,6 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -45,7 +45,7 @@ final class ServerlessIncludes {
         }
         if (!name.matches(".*\\.(json|ya?ml)")) {
             return Intrinsics.unknown(
-                    "a seed includes only YAML and JSON, not " + Shown.text(name));
+                    "a seed includes only YAML and JSON, not " + DisplayText.text(name));
         }
         JsonNode document = documents.get(file.get());
         if (document == null) {

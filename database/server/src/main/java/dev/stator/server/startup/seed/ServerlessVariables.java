@@ -1,6 +1,6 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -106,7 +106,8 @@ final class ServerlessVariables {
             List<String> alternatives = new ArrayList<>();
             int end = split(text, start.start() + 2, alternatives);
             if (end < 0) {
-                return Intrinsics.unknown("a brace or quote is not closed in " + Shown.text(text));
+                return Intrinsics.unknown(
+                        "a brace or quote is not closed in " + DisplayText.text(text));
             }
             String variable = text.substring(start.start(), end);
             JsonNode value = firstOf(alternatives, variable);
@@ -114,7 +115,7 @@ final class ServerlessVariables {
                 return value;
             }
             if (value.isContainer() || value.isNull()) {
-                return Intrinsics.unknown(Shown.text(variable) + " is no text");
+                return Intrinsics.unknown(DisplayText.text(variable) + " is no text");
             }
             spend(value.asString().length());
             result.append(text, done, start.start()).append(value.asString());
@@ -161,7 +162,7 @@ final class ServerlessVariables {
                     return value;
                 }
             }
-            return Intrinsics.unknown(Shown.text(variable) + " has no value");
+            return Intrinsics.unknown(DisplayText.text(variable) + " has no value");
         } finally {
             depth--;
         }
@@ -180,7 +181,7 @@ final class ServerlessVariables {
         }
         Matcher source = SOURCE.matcher(alternative);
         if (!source.matches() || source.end(1) == alternative.length()) {
-            return Intrinsics.unknown(Shown.text(alternative) + " is no variable");
+            return Intrinsics.unknown(DisplayText.text(alternative) + " is no variable");
         }
         JsonNode parameter = argument(Optional.ofNullable(source.group(2)).orElse(""));
         JsonNode address = argument(Optional.ofNullable(source.group(3)).orElse(""));
@@ -189,12 +190,14 @@ final class ServerlessVariables {
                 return part;
             }
             if (part.isContainer() || part.isNull()) {
-                return Intrinsics.unknown(Shown.text(alternative) + " has a part that is no text");
+                return Intrinsics.unknown(
+                        DisplayText.text(alternative) + " has a part that is no text");
             }
         }
         return lookUp(source.group(1), parameter.asString(), address.asString())
                 .orElseGet(() ->
-                        Intrinsics.unknown("only a deployment knows " + Shown.text(alternative)));
+                        Intrinsics.unknown(
+                                "only a deployment knows " + DisplayText.text(alternative)));
     }
 
     private JsonNode argument(String given) throws IOException, SeedException {
@@ -221,7 +224,8 @@ final class ServerlessVariables {
                     case "strToBool" ->
                             parameter.matches("(?i)true|false|1|0")
                                     ? NODES.booleanNode(parameter.matches("(?i)true|1"))
-                                    : Intrinsics.unknown(Shown.text(parameter) + " is no boolean");
+                                    : Intrinsics.unknown(
+                                            DisplayText.text(parameter) + " is no boolean");
                     default -> null;
                 });
     }

@@ -3,7 +3,7 @@ package dev.stator.server.startup.seed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.api.catalogue.Operation;
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.error.ApiException;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.tables.CreateTableRequest;
@@ -49,7 +49,7 @@ record TableDefinition(
                 report.accept(
                         origin
                                 + ": "
-                                + Shown.text(member)
+                                + DisplayText.text(member)
                                 + " is left out: a seed does not know it");
             }
         }
@@ -67,7 +67,7 @@ record TableDefinition(
         }
     }
 
-    /** Reads the member {@code Table} of an answer of DescribeTable. */
+    /** Reads the member {@code PowerOffTable} of an answer of DescribeTable. */
     static TableDefinition ofDescription(String origin, ObjectNode table, Consumer<String> report)
             throws SeedException {
         // A description shows a throughput of zero for an on-demand table, which no request may

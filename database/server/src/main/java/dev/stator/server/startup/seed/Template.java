@@ -4,7 +4,7 @@ import static dev.stator.server.startup.seed.TableDefinition.GLOBAL_INDEXES;
 import static dev.stator.server.startup.seed.TableDefinition.ON_DEMAND;
 import static dev.stator.server.startup.seed.TableDefinition.THROUGHPUT;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.server.startup.seed.Intrinsics.UnresolvedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,13 +80,15 @@ final class Template {
         triggers.addAll(reader.found());
         if (!others.isEmpty()) {
             report.accept(
-                    file + ": resources that are no tables are left out: " + Shown.names(others));
+                    file
+                            + ": resources that are no tables are left out: "
+                            + DisplayText.names(others));
         }
         return tables;
     }
 
     private Optional<TableDefinition> table(String id, JsonNode resource) throws SeedException {
-        String origin = file + ": " + Shown.text(id);
+        String origin = file + ": " + DisplayText.text(id);
         Consumer<String> notes = note -> report.accept(origin + ": " + note);
         if (!intrinsics.isWanted(resource, "table", notes)) {
             return Optional.empty();
@@ -136,7 +138,7 @@ final class Template {
             }
         }
         if (!others.isEmpty()) {
-            notes.accept("left out, since a seed has no use for it: " + Shown.names(others));
+            notes.accept("left out, since a seed has no use for it: " + DisplayText.names(others));
         }
         return kept;
     }

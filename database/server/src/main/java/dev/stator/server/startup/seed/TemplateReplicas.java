@@ -3,7 +3,7 @@ package dev.stator.server.startup.seed;
 import static dev.stator.server.startup.seed.ReplicaDefinition.PROTECTION;
 import static dev.stator.server.startup.seed.ReplicaDefinition.TABLE_CLASS;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.server.startup.seed.Intrinsics.UnresolvedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,7 +53,8 @@ final class TemplateReplicas {
                 notes.accept(
                         region.isEmpty()
                                 ? "a replica is left out: it has no Region"
-                                : "a replica is left out: --regions lacks " + Shown.text(region));
+                                : "a replica is left out: --regions lacks "
+                                        + DisplayText.text(region));
             } else if (found.containsKey(region)) {
                 notes.accept("a second replica in " + region + " is left out");
             } else {

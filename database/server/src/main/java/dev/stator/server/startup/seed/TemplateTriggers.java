@@ -3,7 +3,7 @@ package dev.stator.server.startup.seed;
 import static dev.stator.server.startup.seed.TriggerDefinition.FUNCTION;
 import static dev.stator.server.startup.seed.TriggerDefinition.SOURCE;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import dev.stator.server.startup.seed.Intrinsics.UnresolvedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +76,7 @@ final class TemplateTriggers {
      * @param owner the function that has the trigger as an event
      */
     private void add(String id, JsonNode resource, JsonNode properties, Optional<String> owner) {
-        String origin = file + ": " + Shown.text(id);
+        String origin = file + ": " + DisplayText.text(id);
         Consumer<String> notes = note -> report.accept(origin + ": " + note);
         try {
             if (!intrinsics.isWanted(resource, "trigger", notes)) {

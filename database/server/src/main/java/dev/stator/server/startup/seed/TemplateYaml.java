@@ -1,6 +1,6 @@
 package dev.stator.server.startup.seed;
 
-import dev.stator.interchange.Shown;
+import dev.stator.interchange.DisplayText;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,7 +89,8 @@ final class TemplateYaml {
             String name = alias.getAlias().getValue();
             JsonNode known = anchors.get(name);
             if (known == null) {
-                throw refusal(event, "no anchor &" + Shown.text(name) + " ends before its alias");
+                throw refusal(
+                        event, "no anchor &" + DisplayText.text(name) + " ends before its alias");
             }
             return known;
         }
@@ -153,7 +154,7 @@ final class TemplateYaml {
                     throw refusal(
                             key,
                             "two merge keys give %s; write <<: [*first, *second]"
-                                    .formatted(Shown.text(member.getKey())));
+                                    .formatted(DisplayText.text(member.getKey())));
                 }
             }
         }

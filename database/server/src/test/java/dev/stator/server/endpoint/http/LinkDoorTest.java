@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.protocol.messages.LinkCodec;
@@ -27,8 +27,9 @@ class LinkDoorTest {
                         new Version(1, "a", false),
                         Optional.of(Item.of(Map.of("v", value))),
                         0);
-        var target = new PeerCall.Target("1", "orders", "a", "b");
-        byte[] bytes = LinkCodec.encode(new PeerCall.ApplyWrites(target, 0, List.of(write), false));
+        var target = new RemoteCall.Target("1", "orders", "a", "b");
+        byte[] bytes =
+                LinkCodec.encode(new RemoteCall.ApplyWrites(target, 0, List.of(write), false));
         BufferBudget budget = new BufferBudget(BUDGET_BYTES);
         var _ =
                 LinkDoor.decode(

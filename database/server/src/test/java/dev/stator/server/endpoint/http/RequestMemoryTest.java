@@ -99,7 +99,7 @@ class RequestMemoryTest {
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         Item slow =
                 new Item(
-                        new Item.Form() {
+                        new Item.LazyForm() {
                             @Override
                             public AttributesBuilder attributes() {
                                 goOn.join();

@@ -78,7 +78,7 @@ class NumberListsTest {
                     .isEqualTo(itemOf(plain))
                     .hasSameHashCodeAs(itemOf(plain));
             assertThat(ItemSize.of(itemOf(read))).isEqualTo(ItemSize.of(itemOf(plain)));
-            assertThat(Vectors.pack(read)).isEqualTo(Vectors.pack(plain));
+            assertThat(Vectors.encode(read)).isEqualTo(Vectors.encode(plain));
             assertThat(read.contains(plain.getLast())).isTrue();
             return plain.subList(ones, plain.size());
         } catch (ApiException refused) {

@@ -353,7 +353,7 @@ class PolicyEvaluationTest {
                                 .review()
                                 .mistakes())
                 .singleElement()
-                .matches(it -> it.what().contains("is plain text without"));
+                .matches(it -> it.description().contains("is plain text without"));
     }
 
     @ParameterizedTest

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.model.policy.ConditionKey;
-import dev.stator.model.policy.Mistake;
 import dev.stator.model.policy.Policy;
+import dev.stator.model.policy.PolicyMistake;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -20,7 +20,7 @@ class PolicyReviewTest {
     private static final String ANN = "arn:aws:iam::123456789012:user/ann";
 
     /** TABLE, ANN and BOB stand for ARNs, of which only Ann's is known. */
-    private static List<Mistake> mistakes(String effect, String members) {
+    private static List<PolicyMistake> mistakes(String effect, String members) {
         String all =
                 members
                         + (members.contains("Action'") ? "" : ",'Action':'dynamodb:*'")
@@ -118,9 +118,11 @@ class PolicyReviewTest {
     void aDenyMustNameKnownUsers(String members, boolean widens) {
         assertThat(mistakes("Deny", members))
                 .singleElement()
-                .matches(it -> it.widens() == widens && it.what().contains("bob"));
+                .matches(it -> it.widens() == widens && it.description().contains("bob"));
         // An Allow for all but Bob is meant to deny him.
-        assertThat(mistakes("Allow", members)).hasSize(widens ? 0 : 1).allMatch(Mistake::widens);
+        assertThat(mistakes("Allow", members))
+                .hasSize(widens ? 0 : 1)
+                .allMatch(PolicyMistake::widens);
     }
 
     @Test

@@ -6,7 +6,7 @@ import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.alarms.Alarm;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
-import dev.stator.protocol.availability.Answer;
+import dev.stator.protocol.availability.QueryOutcome;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.router.operations.admin.AlarmListing;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ class AlarmsTest {
     void aFailoverIsOneWarningAndFailuresThatGoOnAreCritical() {
         pass(10, 0);
         pass(2, 30);
-        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "gamma", ""));
+        conditions.add(new Condition(AlarmKind.NODE_UNREACHABLE, "gamma", ""));
         alarms.noteFailover();
         pass(3, 30);
         pass(40, 0);
@@ -70,7 +70,7 @@ class AlarmsTest {
     void whatHasWaitedForAFrozenNodeIsOneWarning() {
         pass(10, 0);
         pass(2, 100);
-        conditions.add(new Condition(AlarmKind.NODE_WAS_SILENT, "", "frozen"));
+        conditions.add(new Condition(AlarmKind.NODE_HAD_OUTAGE, "", "frozen"));
         pass(2, 100);
         pass(20, 0);
         assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NodeWasSilent");
@@ -102,11 +102,11 @@ class AlarmsTest {
 
     @Test
     void theSameAlarmOfSeveralNodesIsOneRowUnlessItIsAboutEachOfThem() {
-        conditions.add(new Condition(AlarmKind.NODE_UNHEARD, "c", ""));
-        conditions.add(new Condition(AlarmKind.NODE_WAS_SILENT, "", ""));
+        conditions.add(new Condition(AlarmKind.NODE_UNREACHABLE, "c", ""));
+        conditions.add(new Condition(AlarmKind.NODE_HAD_OUTAGE, "", ""));
         pass(40, 0);
         AlarmListing listing = new AlarmListing();
-        List.of("a", "b").forEach(name -> listing.add(name, Answer.ANSWERED, alarms.all()));
+        List.of("a", "b").forEach(name -> listing.add(name, QueryOutcome.ANSWERED, alarms.all()));
         assertThat(listing.toAnswer().alarms())
                 .map(row -> row.name() + row.nodes())
                 .containsExactly("NodeUnheard[a, b]", "NodeWasSilent[a]", "NodeWasSilent[b]");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.availability.AvailabilityReport;
 import dev.stator.protocol.availability.HistoryQuery;
-import dev.stator.protocol.availability.Silence;
+import dev.stator.protocol.availability.Outage;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.storageengine.disk.Disk;
@@ -95,10 +95,10 @@ class HistoryTest {
     }
 
     private List<String> silences() {
-        return read(300).nodes().getFirst().silences().stream().map(HistoryTest::text).toList();
+        return read(300).nodes().getFirst().outages().stream().map(HistoryTest::text).toList();
     }
 
-    private static String text(Silence silence) {
+    private static String text(Outage silence) {
         return "%d-%d %s"
                 .formatted(
                         silence.fromMillis() / 1_000 - START_SECOND,
@@ -167,7 +167,7 @@ class HistoryTest {
 
         assertThat(silences())
                 .containsExactly("9-30 FROZEN", "39-50 DIED", "50-60 STOPPED", "60-70 UNMEASURED");
-        assertThat(read(300).silent().millis()).isEqualTo(42_000);
+        assertThat(read(300).totalOutages().millis()).isEqualTo(42_000);
         assertThat(read(300).measuredMillis()).isEqualTo(60_000);
     }
 
@@ -225,7 +225,7 @@ class HistoryTest {
         tick();
         assertThat(read(DAY_SECONDS).total().requests()).isBetween(90L, 93L);
         assertThat(files("service-seconds")).hasSizeLessThan(5);
-        assertThat(read(DAY_SECONDS, "music", () -> false).cutBeforeSecond())
+        assertThat(read(DAY_SECONDS, "music", () -> false).incompleteBeforeSecond())
                 .isGreaterThan(second - 2 * DAY_SECONDS);
 
         second += 1_000L * DAY_SECONDS;
@@ -253,7 +253,8 @@ class HistoryTest {
         }
         assertThat(bytes).isBetween(bytesMax / 2, bytesMax + 10_000);
         AvailabilityReport report = read(300, "table-7", () -> true);
-        assertThat(report.total().requests()).isEqualTo((second - report.cutBeforeSecond()) / 300);
+        assertThat(report.total().requests())
+                .isEqualTo((second - report.incompleteBeforeSecond()) / 300);
         assertThat(read(300).total().requests()).isEqualTo(150 * 200);
     }
 
@@ -291,13 +292,12 @@ class HistoryTest {
     void anOutageThatLastsIsOneSilenceAndSurvivesAKill() throws IOException {
         for (int i = 0; i < 2_000; i++) {
             second++;
-            measures.add(
-                    new Silence(START_SECOND * 1_000, second * 1_000, Silence.Cause.NOT_READY));
+            measures.add(new Outage(START_SECOND * 1_000, second * 1_000, Outage.Cause.NOT_READY));
             tick();
         }
         assertThat(silences()).containsExactly("0-2000 NOT_READY");
 
         history = open(false);
-        assertThat(read(300).silent().millis()).isBetween(1_960_000L, 2_000_000L);
+        assertThat(read(300).totalOutages().millis()).isBetween(1_960_000L, 2_000_000L);
     }
 }

@@ -3,7 +3,7 @@ package dev.stator.server.network.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
@@ -70,7 +70,7 @@ class AnnouncedLevelsTest {
         RpcTransport transport =
                 new RpcTransport(
                         new RpcTransport.Place(
-                                CLUSTER, ONE, new RunHistory(1, List.of(1L)), one, 1),
+                                CLUSTER, ONE, new IncarnationHistory(1, List.of(1L)), one, 1),
                         Map.of(TWO, List.of(server.address())),
                         new RpcTransport.Io(group, Optional.empty(), new WallClocks(), 64 << 20),
                         received::add,

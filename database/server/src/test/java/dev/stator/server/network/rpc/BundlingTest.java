@@ -48,7 +48,7 @@ class BundlingTest {
     }
 
     static Stream<Envelope> singles(Envelope envelope) {
-        return envelope.message() instanceof Message.Bundle(var messages)
+        return envelope.message() instanceof Message.MessageBatch(var messages)
                 ? messages.stream().map(each -> new Envelope(envelope.from(), envelope.to(), each))
                 : Stream.of(envelope);
     }
@@ -98,7 +98,7 @@ class BundlingTest {
                     .containsExactly(sent);
             assertThat(out)
                     .as("seed %d", seed)
-                    .filteredOn(envelope -> envelope.message() instanceof Message.Bundle)
+                    .filteredOn(envelope -> envelope.message() instanceof Message.MessageBatch)
                     .allMatch(each -> MessageCodec.encode(each).length <= Frames.CONTENT_BYTES_MAX);
         }
     }

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import dev.stator.bootstrap.formation.DiskQuestion;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.formation.ReplacementMessage;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.Address;
@@ -128,7 +128,8 @@ class RpcTlsTest {
     private RpcTransport transport(InetSocketAddress address, Optional<RpcTls> tls) {
         RpcTransport transport =
                 new RpcTransport(
-                        new RpcTransport.Place(CLUSTER, ONE, new RunHistory(1, List.of(1L))),
+                        new RpcTransport.Place(
+                                CLUSTER, ONE, new IncarnationHistory(1, List.of(1L))),
                         Map.of(TWO, List.of(address)),
                         io(tls),
                         received::add,
@@ -194,10 +195,10 @@ class RpcTlsTest {
         expectRefusal(transport(server, Optional.of(tls("cluster", "two", true))), own);
 
         HelloSender sender = new HelloSender(group, Optional.of(tls("cluster", "one", true)));
-        sender.send("two", server.address(), new DiskQuestion.Ask("two", "").encode());
-        sender.send("two", server.address(), new DiskQuestion.Ask("one", "").encode());
+        sender.send("two", server.address(), new ReplacementMessage.Request("two", "").encode());
+        sender.send("two", server.address(), new ReplacementMessage.Request("one", "").encode());
         await().until(() -> !hellos.isEmpty());
-        assertThat(hellos).containsExactly(new DiskQuestion.Ask("one", "").encode());
+        assertThat(hellos).containsExactly(new ReplacementMessage.Request("one", "").encode());
     }
 
     /** It has joined while this one was cut off, which could not learn of it otherwise. */
@@ -350,7 +351,7 @@ class RpcTlsTest {
 
     @Test
     void aSilentPortAnswersNodesOnly() throws Exception {
-        RpcTls own = atLevel(FeatureLevel.SILENT_PORT);
+        RpcTls own = atLevel(FeatureLevel.NODES_ONLY_PORT);
         RpcServer server = server(Optional.of(own));
         SSLContext plain = SSLContext.getDefault();
         List<byte[]> firstWords =
@@ -372,13 +373,13 @@ class RpcTlsTest {
 
     @Test
     void belowItsLevelThePortAnswersNodesThatNameNoAuthority() throws Exception {
-        RpcServer server = server(Optional.of(atLevel(FeatureLevel.SILENT_PORT - 1)));
+        RpcServer server = server(Optional.of(atLevel(FeatureLevel.NODES_ONLY_PORT - 1)));
         assertThat(answerTo(hello(SSLContext.getDefault().createSSLEngine()), server)).isNotEmpty();
     }
 
     @Test
     void aSilentPortTakesNoMessagesWithoutTls() throws Exception {
-        RpcTls own = atLevel(FeatureLevel.SILENT_PORT);
+        RpcTls own = atLevel(FeatureLevel.NODES_ONLY_PORT);
         expectRefusal(transport(server(Optional.of(own)), Optional.empty()), own);
     }
 
@@ -398,12 +399,12 @@ class RpcTlsTest {
             Files.copy(resource(file), both.resolve(Path.of(file).getFileName()));
         }
         RpcTls own = tls(both, "two", true);
-        own.levelInForce(FeatureLevel.SILENT_PORT);
+        own.levelInForce(FeatureLevel.NODES_ONLY_PORT);
         RpcTls renewed = tls(both, "one", true);
         deliver(transport(server(Optional.of(own)), Optional.of(renewed)));
 
         RpcTls last = tls("strangers", "two", true);
-        last.levelInForce(FeatureLevel.SILENT_PORT);
+        last.levelInForce(FeatureLevel.NODES_ONLY_PORT);
         received.clear();
         deliver(transport(server(Optional.of(last)), Optional.of(renewed)));
     }
@@ -453,7 +454,7 @@ class RpcTlsTest {
         received.clear();
         deliver(transport(plain, eitherOfOne));
         new HelloSender(group, eitherOfOne)
-                .send("two", plain.address(), new DiskQuestion.Ask("one", "").encode());
+                .send("two", plain.address(), new ReplacementMessage.Request("one", "").encode());
         await().until(() -> !hellos.isEmpty());
     }
 }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.Address;
@@ -58,7 +58,8 @@ class RpcTransportTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final Liveness PATIENT = new Liveness(1_000, 60_000);
     private static final int TIMEOUT_MILLIS = 10_000;
-    private static final RunHistory RUNS = new RunHistory(3, List.of(31L, 32L, 33L));
+    private static final IncarnationHistory RUNS =
+            new IncarnationHistory(3, List.of(31L, 32L, 33L));
 
     /** The name of a run that is not admitted. */
     private static final long FORGOTTEN = 99;
@@ -102,7 +103,8 @@ class RpcTransportTest {
         return transport(address, liveness, RUNS);
     }
 
-    private RpcTransport transport(InetSocketAddress address, Liveness liveness, RunHistory runs) {
+    private RpcTransport transport(
+            InetSocketAddress address, Liveness liveness, IncarnationHistory runs) {
         RpcTransport transport =
                 new RpcTransport(
                         new RpcTransport.Place(CLUSTER, ONE, runs, levels, 1),
@@ -200,7 +202,7 @@ class RpcTransportTest {
         assertThat(received).containsExactlyElementsOf(sent);
 
         received.clear();
-        levels.raise(FeatureLevel.BUNDLES);
+        levels.raise(FeatureLevel.MESSAGE_BATCHES);
         transport.sendAll(sent);
         await().until(() -> !received.isEmpty());
         assertThat(BundlingTest.singles(received.remove())).containsExactlyElementsOf(sent);
@@ -210,7 +212,7 @@ class RpcTransportTest {
     void noBundleOvertakesALongMessageOfOneOfItsGroups() throws IOException {
         RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
         connect(transport);
-        levels.raise(FeatureLevel.BUNDLES);
+        levels.raise(FeatureLevel.MESSAGE_BATCHES);
         Envelope last = BundlingTest.accepted(1);
         transport.sendAll(List.of(BundlingTest.accept(1, 1 << 20), BundlingTest.accepted(2), last));
         await().until(() -> received.stream().flatMap(BundlingTest::singles).count() == 3);
@@ -350,7 +352,7 @@ class RpcTransportTest {
                 transport(
                         server(ANY_PORT, CLUSTER, TWO).address(),
                         PATIENT,
-                        new RunHistory(2, List.of(31L, FORGOTTEN)));
+                        new IncarnationHistory(2, List.of(31L, FORGOTTEN)));
         await().until(() -> {
             transport.send(message(1));
             return forgotten.get() > 0;
@@ -384,7 +386,7 @@ class RpcTransportTest {
     void aConnectionOfALaterRunEndsThatOfTheEarlierOne() throws IOException {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
         connect(transport(server.address(), PATIENT));
-        RunHistory later = new RunHistory(4, List.of(31L, 32L, 33L, 34L));
+        IncarnationHistory later = new IncarnationHistory(4, List.of(31L, 32L, 33L, 34L));
         connect(transport(server.address(), PATIENT, later));
         await().until(() -> disconnections.get() == 1);
     }
@@ -399,10 +401,10 @@ class RpcTransportTest {
                 TWO,
                 (_, runs) -> admitted.add(runs.incarnation()),
                 (envelope, _) -> received.add(envelope),
-                new AnnouncedLevels(FeatureLevel.HIGHEST, FeatureLevel.START_INQUIRY, _ -> {}));
+                new AnnouncedLevels(FeatureLevel.HIGHEST, FeatureLevel.START_CHECK, _ -> {}));
         RpcTransport original = transport(server.address(), PATIENT);
         connect(original);
-        RunHistory later = new RunHistory(4, List.of(31L, 32L, 33L, 34L));
+        IncarnationHistory later = new IncarnationHistory(4, List.of(31L, 32L, 33L, 34L));
         RpcTransport copy = transport(server.address(), PATIENT, later);
 
         await().until(() -> {

@@ -13,7 +13,7 @@ import dev.stator.archive.objects.DamagedObjectException;
 import dev.stator.archive.objects.MissingObjectException;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.archive.objects.StoreCalls;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.S3Access;
 import dev.stator.server.roles.archive.MockS3.Answer;
@@ -147,7 +147,7 @@ class S3FaultsTest {
             assertOutage(() -> store.read("a", 2, 8));
             assertOutage(() -> store.delete("a"));
             assertOutage(() -> bucket.read(LISTED, 0, 4));
-            assertOutage(() -> bucket.write("a", new byte[10], TransferSpec.Sse.NONE));
+            assertOutage(() -> bucket.write("a", new byte[10], ImportExportSpec.Sse.NONE));
         }
     }
 
@@ -209,9 +209,9 @@ class S3FaultsTest {
     @Test
     void aRefusalOfS3EndsAJobAlsoWithoutItsBody() {
         mock.always = new Answer(400, Map.of("x-amz-request-id", "1"), "");
-        assertOutage(() -> bucket.write("a", BYTES, TransferSpec.Sse.NONE));
+        assertOutage(() -> bucket.write("a", BYTES, ImportExportSpec.Sse.NONE));
         mock.always = new Answer(403, Map.of("x-amz-request-id", "1"), "");
-        assertThatThrownBy(() -> bucket.write("a", BYTES, TransferSpec.Sse.NONE))
+        assertThatThrownBy(() -> bucket.write("a", BYTES, ImportExportSpec.Sse.NONE))
                 .hasMessageStartingWith("S3AccessDenied");
     }
 

@@ -8,7 +8,7 @@ import dev.stator.archive.importexport.Bucket;
 import dev.stator.archive.importexport.BucketException;
 import dev.stator.archive.objects.StoreCalls;
 import dev.stator.protocol.importexport.BucketPath;
-import dev.stator.protocol.importexport.TransferSpec;
+import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.Settings;
@@ -69,7 +69,7 @@ class BucketsTest {
                 };
 
         calls.run(() -> {
-            assertThatThrownBy(() -> StoreCalls.make(abort))
+            assertThatThrownBy(() -> StoreCalls.execute(abort))
                     .isInstanceOf(InterruptedIOException.class);
             assertThatThrownBy(() -> bucket.find("file"))
                     .isInstanceOf(InterruptedIOException.class);
@@ -131,7 +131,7 @@ class BucketsTest {
         Files.createSymbolicLink(folder().resolve("folder"), outside);
         Files.createSymbolicLink(folder().resolveSibling("linked"), outside);
         Bucket bucket = open("own");
-        bucket.write("file", TEXT, TransferSpec.Sse.NONE);
+        bucket.write("file", TEXT, ImportExportSpec.Sse.NONE);
         Bucket.Listed listed = bucket.find("file").orElseThrow();
         Files.delete(folder().resolve("file"));
         Files.createSymbolicLink(folder().resolve("file"), secret);
@@ -148,7 +148,8 @@ class BucketsTest {
                         secret.toString())) {
             assertFails("S3AccessDenied", () -> bucket.list(key, ""));
             assertFails(
-                    "S3AccessDenied", () -> bucket.write(key, new byte[0], TransferSpec.Sse.NONE));
+                    "S3AccessDenied",
+                    () -> bucket.write(key, new byte[0], ImportExportSpec.Sse.NONE));
         }
         assertThat(outside.toFile().list()).containsExactly("secret");
         assertThat(secret).hasBinaryContent(TEXT);
@@ -175,10 +176,11 @@ class BucketsTest {
     void aKeyThatNoFileCanHaveEndsTheJob() throws Exception {
         Files.write(folder().resolve("file"), TEXT);
 
-        assertFails("S3Error", () -> open("own").write("file/below", TEXT, TransferSpec.Sse.NONE));
+        assertFails(
+                "S3Error", () -> open("own").write("file/below", TEXT, ImportExportSpec.Sse.NONE));
         assertFails(
                 "S3Error",
-                () -> open("own").write("x".repeat(300) + "/y", TEXT, TransferSpec.Sse.NONE));
+                () -> open("own").write("x".repeat(300) + "/y", TEXT, ImportExportSpec.Sse.NONE));
         assertFails("S3NoSuchBucket", () -> open("none").list("", ""));
     }
 }

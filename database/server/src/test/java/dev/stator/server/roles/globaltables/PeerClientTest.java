@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
-import dev.stator.protocol.globaltables.PeerAnswer;
-import dev.stator.protocol.globaltables.PeerCall;
+import dev.stator.protocol.globaltables.RemoteAnswer;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.router.operations.globaltables.PeerRequest;
 import dev.stator.router.operations.globaltables.PeerResponse;
@@ -66,8 +66,8 @@ class PeerClientTest {
     private static final String WEST = "eu-west-1";
     private static final String ACCOUNT = "111122223333";
     private static final PeerKey KEY = new PeerKey(EAST, WEST, "the secret");
-    private static final PeerCall<?> CALL = callOf(ACCOUNT);
-    private static final PeerAnswer ANSWER = new PeerAnswer.Missing();
+    private static final RemoteCall<?> CALL = callOf(ACCOUNT);
+    private static final RemoteAnswer ANSWER = new RemoteAnswer.Missing();
     private static final CompletableFuture<?> OPEN = CompletableFuture.completedFuture(true);
 
     private final List<AutoCloseable> parts = new ArrayList<>();
@@ -82,8 +82,8 @@ class PeerClientTest {
         }
     }
 
-    private static PeerCall<?> callOf(String account) {
-        return new PeerCall.DescribeReplica(new PeerCall.Target(account, "orders", "a", "b"));
+    private static RemoteCall<?> callOf(String account) {
+        return new RemoteCall.DescribeReplica(new RemoteCall.Target(account, "orders", "a", "b"));
     }
 
     private URI door() throws IOException {
@@ -136,7 +136,7 @@ class PeerClientTest {
         return client(KEY, Optional.empty(), endpoints);
     }
 
-    private static CompletableFuture<Object> begin(PeerClient client, PeerCall<?> call) {
+    private static CompletableFuture<Object> begin(PeerClient client, RemoteCall<?> call) {
         CompletableFuture<Object> outcome = new CompletableFuture<>();
         client.call(call, outcome::complete, outcome::complete);
         return outcome.orTimeout(30, TimeUnit.SECONDS);
@@ -413,7 +413,7 @@ class PeerClientTest {
     @ParameterizedTest
     @ValueSource(strings = {"secret", "body", "time", "call"})
     void anAnswerIsRefusedIfItsSignatureIsOfAnother(String part) throws IOException {
-        byte[] removed = LinkCodec.encode(new PeerAnswer.Removed());
+        byte[] removed = LinkCodec.encode(new RemoteAnswer.Removed());
         URI forger =
                 mock((exchange, authorization) -> {
                     PeerKey key = part.equals("secret") ? new PeerKey(EAST, WEST, "guess") : KEY;

@@ -8,8 +8,8 @@ import dev.stator.model.admin.ReplicationCall.EndedTable;
 import dev.stator.model.admin.ReplicationCall.Lag;
 import dev.stator.model.admin.ReplicationCall.State;
 import dev.stator.protocol.alarms.Alarm;
-import dev.stator.protocol.alarms.AlarmBook;
 import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.AlarmRegistry;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.server.monitoring.metrics.Scrape;
 import java.util.List;
@@ -112,7 +112,7 @@ class ReplicationReportTest {
 
     /** Returns the names of the alarms that fire within five minutes. */
     private static List<String> fired(IntFunction<List<Condition>> conditions) {
-        AlarmBook book = new AlarmBook();
+        AlarmRegistry book = new AlarmRegistry();
         return IntStream.range(0, 300)
                 .boxed()
                 .flatMap(second ->

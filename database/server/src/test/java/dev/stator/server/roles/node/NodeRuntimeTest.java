@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.bootstrap.identity.OlderCopyException;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.StaleCopyException;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -329,7 +329,7 @@ class NodeRuntimeTest {
         ReplicaDescriptor last = start(directory, 1).getLast();
         send(Address.storage(self), new Message.HostReplica(1, last));
         awaitLog(2);
-        assertThat(node.admit(peer, new RunHistory(2, List.of(11L, 12L)))).isTrue();
+        assertThat(node.admit(peer, new IncarnationHistory(2, List.of(11L, 12L)))).isTrue();
         assertThat(await().until(node::lastGroupNow, OptionalLong::isPresent))
                 .hasValue(last.group().value());
         node.close();
@@ -342,7 +342,7 @@ class NodeRuntimeTest {
                         NodeMessage.Heartbeat.class,
                         heartbeat -> assertThat(heartbeat.incarnation()).isEqualTo(2));
         assertThat(node.lastGroup()).isEqualTo(last.group().value());
-        assertThat(node.admit(peer, new RunHistory(1, List.of(11L)))).isFalse();
+        assertThat(node.admit(peer, new IncarnationHistory(1, List.of(11L)))).isFalse();
         node.close();
     }
 
@@ -355,7 +355,7 @@ class NodeRuntimeTest {
         }
 
         assertThatThrownBy(() -> NodeFiles.open(directory).close())
-                .isInstanceOf(OlderCopyException.class);
+                .isInstanceOf(StaleCopyException.class);
     }
 
     @Test
@@ -372,7 +372,7 @@ class NodeRuntimeTest {
             throws IOException {
         node.close();
         try (FileDisk disk = FileDisk.open(directory)) {
-            Replacement.prepare(disk, new UUID(0, 1), new RunHistory(1, List.of(1L)), 50);
+            Replacement.prepare(disk, new UUID(0, 1), new IncarnationHistory(1, List.of(1L)), 50);
         }
 
         start(directory, 2)

@@ -7,7 +7,7 @@ import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.storageengine.disk.DiskSpace;
-import dev.stator.storageengine.disk.Reserve;
+import dev.stator.storageengine.disk.SpaceReserve;
 import dev.stator.storageengine.store.StoreFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     private final SlowDisk store = new SlowDisk();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CompletableFuture<Map<Long, Long>> flushed = new CompletableFuture<>();
-    private Reserve reserve;
+    private SpaceReserve reserve;
     private Room room;
     private StoreLoop loop;
 
@@ -53,7 +53,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        reserve = new Reserve(directory);
+        reserve = new SpaceReserve(directory);
         room = new Room(Optional.of(reserve));
         room.setWaiting(true);
         StoreLoop.Stores usual = StoreLoopTest.stores(store, StoreLoopTest.changes());
@@ -76,7 +76,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
 
     private SpaceKeeper keeper(long freeBytes) {
         FreeSpace free = new FreeSpace("data", () -> new DiskSpace(freeBytes, DISK_BYTES));
-        return new SpaceKeeper(free, room, store, new UnkeptLog(1, this), Reserve.FILE_BYTES);
+        return new SpaceKeeper(free, room, store, new UnkeptLog(1, this), SpaceReserve.FILE_BYTES);
     }
 
     @Test
@@ -99,18 +99,18 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     @Test
     void theReserveIsBuiltWhereThereIsRoomAndReleasedAsFarAsTheStoreNeedsIt() throws Exception {
         keeper(DISK_BYTES).look();
-        assertThat(reserve.sizeBytes()).isEqualTo(Reserve.FILE_BYTES);
+        assertThat(reserve.sizeBytes()).isEqualTo(SpaceReserve.FILE_BYTES);
         reserve.grow();
         reserve.grow();
         keeper(0).look();
         assertThat(reserve.sizeBytes())
                 .as("another program would take it")
-                .isEqualTo(3L * Reserve.FILE_BYTES);
+                .isEqualTo(3L * SpaceReserve.FILE_BYTES);
 
         store.isFull = true;
         write();
         await().until(room::storeWaits);
         keeper(0).look();
-        assertThat(reserve.sizeBytes()).isEqualTo(Reserve.FILE_BYTES);
+        assertThat(reserve.sizeBytes()).isEqualTo(SpaceReserve.FILE_BYTES);
     }
 }

@@ -2,7 +2,7 @@ package dev.stator.server.roles.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.model.admin.WatchCall;
+import dev.stator.model.admin.MonitorCall;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -15,7 +15,7 @@ class ProcessMeterTest {
         BlockingQueue<Thread> answering = new LinkedBlockingQueue<>();
         new ProcessMeter(List.of(), 0)
                 .describe(
-                        new WatchCall.DescribeTableMetrics("1", "a", 900),
+                        new MonitorCall.DescribeTableMetrics("1", "a", 900),
                         0,
                         _ -> answering.add(Thread.currentThread()));
         assertThat(answering.poll(1, TimeUnit.MINUTES))

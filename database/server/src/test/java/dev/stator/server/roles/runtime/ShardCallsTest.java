@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.protocol.admission.ClientCalls.Arrival;
 import dev.stator.protocol.items.PartitionRequest;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message.PartitionCall;
@@ -35,7 +35,7 @@ class ShardCallsTest {
                         1,
                         new GroupId(7),
                         new PartitionRequest.FindKeptChanges(),
-                        new Waiter(1, 600_000));
+                        new Tenant(1, 600_000));
         return calls.offer(
                 new Arrival(new Envelope(NODE, NODE, call), call, wireBytes, System.nanoTime()));
     }

@@ -432,7 +432,7 @@ class ShardRunnerTest {
         GroupMessage asked = new GroupMessage.Removed(Ballot.NONE, 1);
         List<GroupId> groups = List.of(new GroupId(9), GROUP);
         Message bundle =
-                new Message.Bundle(
+                new Message.MessageBatch(
                         groups.stream().map(each -> new Message.Replication(each, asked)).toList());
         CompletableFuture<Boolean> sentEarly = new CompletableFuture<>();
         loop.execute(() -> {

@@ -69,7 +69,7 @@ final class SlowDisk implements PartitionStore {
     }
 
     @Override
-    public void whole() {
+    public void onAllReplicasIntact() {
         replaced = false;
     }
 

@@ -258,7 +258,7 @@ class StoreLoopTest {
     @Test
     void oldChangesGoWhereTheDiskIsFull() throws Exception {
         ChangeLog changes = changes();
-        changes.give(new GroupId(GROUP), ENTRY, 0);
+        changes.add(new GroupId(GROUP), ENTRY, 0);
         changes.flush();
         SlowDisk other = new SlowDisk();
         try (StoreLoop full = loop(other, 0, changes)) {
@@ -516,8 +516,8 @@ class StoreLoopTest {
     @Test
     void whereTheOldChangesOfAHostedGroupEndedStaysKnown() throws Exception {
         ChangeLog changes = changes();
-        changes.give(new GroupId(GROUP), ENTRY, 0);
-        changes.give(new GroupId(GROUP + 1), ENTRY, 0);
+        changes.add(new GroupId(GROUP), ENTRY, 0);
+        changes.add(new GroupId(GROUP + 1), ENTRY, 0);
         SlowDisk other = new SlowDisk();
         other.flushes.release();
         try (StoreLoop tidying = loop(other, 0, changes)) {
@@ -546,7 +546,7 @@ class StoreLoopTest {
         store.flushes.release(1_000);
         store.replaced = true;
         loop.disown(0, StoreRanges.NONE);
-        loop.apply(0, StorePosition.voiding(new GroupId(GROUP)));
+        loop.apply(0, StorePosition.markingNoStore(new GroupId(GROUP)));
         loop.apply(0, new StoreBatch(GROUP + 1, 1, List.of(), List.of()));
         loop.flush(() -> news.add("kept: " + store.replaced));
         awaitNews("kept: true");

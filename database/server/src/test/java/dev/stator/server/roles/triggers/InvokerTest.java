@@ -23,8 +23,8 @@ class InvokerTest {
                             Duration.ofMillis(10),
                             timer,
                             () ->
-                                    catchThrowable(
-                                            () -> new DirectoryCalls().make("file", mount::join)));
+                                    catchThrowable(() ->
+                                            new DirectoryCalls().execute("file", mount::join)));
 
             assertThat(failure).isInstanceOf(InterruptedIOException.class);
         } finally {

@@ -188,7 +188,7 @@ class AuditedClusterTest {
                         api + "GetShardIterator",
                         "{'StreamArn':'%s','ShardId':'%s','ShardIteratorType':'TRIM_HORIZON'}"
                                 .formatted(arn, shard));
-        call(ADMIN, api + "GetRecords", iterator.written());
+        call(ADMIN, api + "GetRecords", iterator.serialize());
     }
 
     private Json call(AwsCredentialsIdentity key, String operation, String text) throws Exception {
@@ -223,7 +223,7 @@ class AuditedClusterTest {
     }
 
     private static String textOf(Json json) {
-        return json.written().replace('"', '\'');
+        return json.serialize().replace('"', '\'');
     }
 
     @Test

@@ -59,20 +59,20 @@ class DataMembersTest {
                 new DataMembers("songs"::equals, Map.of("songs", TABLE))
                         .of(JSON.read(operation, body, 0, body.length))
                         .json();
-        assertThat(members.written()).doesNotContain("HIDDEN");
+        assertThat(members.serialize()).doesNotContain("HIDDEN");
         return members;
     }
 
     /** Returns the key, and then each further condition. */
     private static String keysIn(Json entry) {
-        StringBuilder text = new StringBuilder(entry.member("key").written());
+        StringBuilder text = new StringBuilder(entry.member("key").serialize());
         for (Json each : entry.member("keyConditions").list()) {
             text.append(
                     " %s %s %s"
                             .formatted(
                                     each.member("attributeName").text(),
                                     each.member("comparisonOperator").text(),
-                                    each.member("values").written()));
+                                    each.member("values").serialize()));
         }
         return text.toString().replace("\"", "").strip();
     }

@@ -56,7 +56,7 @@ class RightsChangesTest {
         }
         return records.of("changes").stream()
                 .skip(before)
-                .map(each -> each.member("serviceEventDetails").written().replace('"', '\''))
+                .map(each -> each.member("serviceEventDetails").serialize().replace('"', '\''))
                 .toList();
     }
 
@@ -154,7 +154,7 @@ class RightsChangesTest {
                 .map(each -> each.at("/serviceEventDetails/changes").list().size())
                 .containsExactly(100, 100, 50);
         assertThat(all.stream().map(each -> each.member("requestID")).distinct()).hasSize(1);
-        assertThat(all.getFirst().at("/serviceEventDetails/changes/0/after/policies/0").written())
+        assertThat(all.getFirst().at("/serviceEventDetails/changes/0/after/policies/0").serialize())
                 .isEqualTo(POLICY);
     }
 }

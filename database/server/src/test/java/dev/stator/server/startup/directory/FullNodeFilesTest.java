@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.identity.PeerRuns;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.PeerIncarnations;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.bootstrap.join.KnownNodes;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -102,14 +102,15 @@ class FullNodeFilesTest {
     /** An event loop takes the list, perhaps on the only thread of the node. */
     @Test
     void aListOfNodesCountsWithoutWaitingForRoom() throws IOException {
-        var founders = List.of(new Genesis.Founder("a", "a", files.nodeId()));
-        KnownNodes nodes = KnownNodes.open(files.disk(), new Genesis(new UUID(1, 2), founders, 1));
-        NodeList more = nodes.present().adding(new ClusterNode(new NodeId(0, 2), "b"));
+        var founders = List.of(new InitialCluster.InitialNode("a", "a", files.nodeId()));
+        KnownNodes nodes =
+                KnownNodes.open(files.disk(), new InitialCluster(new UUID(1, 2), founders, 1));
+        NodeList more = nodes.current().adding(new ClusterNode(new NodeId(0, 2), "b"));
         failingWrites.set(3);
 
-        nodes.take(more);
+        nodes.update(more);
 
-        assertThat(nodes.present()).isEqualTo(more);
+        assertThat(nodes.current()).isEqualTo(more);
         assertThat(failingWrites).as("one write was tried").hasValue(2);
     }
 
@@ -123,7 +124,7 @@ class FullNodeFilesTest {
     @Test
     void theChangeLogWaitsForRoomAndTakesEntriesMeanwhile() throws Exception {
         try (ChangeLog changes = files.openChanges(_ -> {})) {
-            changes.give(GROUP, entry(1), 0);
+            changes.add(GROUP, entry(1), 0);
             failingWrites.set(Integer.MAX_VALUE);
             FutureTask<Void> flush =
                     new FutureTask<>(() -> {
@@ -132,7 +133,7 @@ class FullNodeFilesTest {
                     });
             Thread.ofPlatform().daemon().start(flush);
             await().until(() -> failingWrites.get() < Integer.MAX_VALUE - 1);
-            changes.give(GROUP, entry(2), 0);
+            changes.add(GROUP, entry(2), 0);
             assertThat(flush).isNotDone();
 
             failingWrites.set(0);
@@ -169,13 +170,13 @@ class FullNodeFilesTest {
     @Test
     void aRunOfAnotherNodeThatFindsNoRoomFailsAloneAndIsRecordedLater() throws IOException {
         UUID peer = new UUID(0, 2);
-        Map<UUID, RunHistory> runs = Map.of(peer, new RunHistory(1, List.of(11L)));
+        Map<UUID, IncarnationHistory> runs = Map.of(peer, new IncarnationHistory(1, List.of(11L)));
         failingWrites.set(1);
 
         assertThatThrownBy(() -> files.peerRuns().admit(runs)).hasMessageContaining("No space");
         assertThat(files.peerRuns().admit(runs)).isTrue();
 
-        assertThat(PeerRuns.open(directory).latest(peer)).isPresent();
+        assertThat(PeerIncarnations.open(directory).latest(peer)).isPresent();
     }
 
     @Test
@@ -183,7 +184,7 @@ class FullNodeFilesTest {
         failingWrites.set(1);
         assertThatThrownBy(() -> NodeFiles.inMemory(directory)).hasMessageContaining("No space");
 
-        new DurableFile(directory, IdentityFiles.GENESIS_FILE).replace(new byte[0]);
+        new DurableFile(directory, IdentityFiles.CLUSTER_FILE).replace(new byte[0]);
         failingWrites.set(1);
         failingSyncs.set(1);
         assertThat(NodeFiles.inMemory(directory).runs().incarnation()).isEqualTo(2);

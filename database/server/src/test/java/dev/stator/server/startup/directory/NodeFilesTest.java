@@ -3,8 +3,8 @@ package dev.stator.server.startup.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.bootstrap.identity.OlderCopyException;
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
+import dev.stator.bootstrap.identity.StaleCopyException;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.startup.directory.FullNodeFilesTest.Unread;
 import dev.stator.server.startup.launch.DirectoryContent;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeFilesTest {
     @TempDir Path directory;
 
-    private RunHistory run() throws IOException {
+    private IncarnationHistory run() throws IOException {
         try (NodeFiles files = NodeFiles.open(directory)) {
             files.openWal(new MemoryBudget(4L << 30, 2L << 30, 1), new Unread()).close();
             files.markInitialized();
@@ -29,8 +29,8 @@ class NodeFilesTest {
 
     @Test
     void everyRunIsCountedAndNamed() throws IOException {
-        RunHistory first = run();
-        RunHistory second = run();
+        IncarnationHistory first = run();
+        IncarnationHistory second = run();
         assertThat(second.incarnation()).isEqualTo(first.incarnation() + 1);
         assertThat(second.includes(first.incarnation(), first.name())).isTrue();
         assertThat(second.name()).isNotEqualTo(first.name());
@@ -51,7 +51,7 @@ class NodeFilesTest {
     @Test
     void aDirectoryThatLostItsRunsIsRefused() throws IOException {
         run();
-        Files.delete(directory.resolve(RunHistory.FILE_NAME));
+        Files.delete(directory.resolve(IncarnationHistory.FILE_NAME));
         assertThatThrownBy(this::run).isInstanceOf(DamagedFileException.class);
     }
 
@@ -61,7 +61,7 @@ class NodeFilesTest {
             files.markForgetful("others know later runs of it");
         }
         assertThatThrownBy(this::run)
-                .isInstanceOf(OlderCopyException.class)
+                .isInstanceOf(StaleCopyException.class)
                 .hasMessageContaining("others know later runs");
     }
 }

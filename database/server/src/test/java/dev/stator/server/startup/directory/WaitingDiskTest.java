@@ -7,7 +7,7 @@ import dev.stator.server.roles.runtime.Room;
 import dev.stator.storageengine.disk.DiskFile;
 import dev.stator.storageengine.disk.ForwardingFile;
 import dev.stator.storageengine.disk.MemoryDisk;
-import dev.stator.storageengine.disk.Reserve;
+import dev.stator.storageengine.disk.SpaceReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -87,16 +87,16 @@ class WaitingDiskTest {
     @Test
     void aNodeThatStartsTakesAsMuchOfItsReserveAsItNeeds(@TempDir Path directory)
             throws IOException {
-        Reserve before = new Reserve(directory);
+        SpaceReserve before = new SpaceReserve(directory);
         for (int i = 0; i < 3; i++) {
             before.grow();
         }
-        room = new Room(Optional.of(new Reserve(directory)));
+        room = new Room(Optional.of(new SpaceReserve(directory)));
         try (DiskFile file = create()) {
             failures = 2;
             file.write(text("promised"), 0);
         }
-        assertThat(new Reserve(directory).sizeBytes()).isEqualTo(Reserve.FILE_BYTES);
+        assertThat(new SpaceReserve(directory).sizeBytes()).isEqualTo(SpaceReserve.FILE_BYTES);
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.stator.server.startup.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.server.config.DataLocation;
@@ -26,7 +26,7 @@ class EmbeddedNodesTest {
     @Test
     void theDirectoriesSayFromTheStartThatTheyAreOfTheNewestLevel() throws Exception {
         ZoneDirectories zones = new ZoneDirectories(new DataLocation.InMemory());
-        Genesis genesis = zones.open();
+        InitialCluster genesis = zones.open();
         EmbeddedNodes.Shared shared =
                 new EmbeddedNodes.Shared(
                         new LocalTransport(),

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.NodeIdentity;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.identity.RunHistory;
 import dev.stator.replication.GroupId;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
@@ -222,12 +222,12 @@ class LostZoneTest {
         Path zone = directory.resolve("zone-b");
         UUID node;
         try (Disk disk = FileDisk.open(zone)) {
-            node = NodeIdentity.openOrMint(disk, UUID.randomUUID()).id();
+            node = NodeIdentity.openOrCreate(disk, UUID.randomUUID()).id();
         }
         delete(zone);
         Files.createDirectory(zone);
         try (Disk disk = FileDisk.open(zone)) {
-            Replacement.prepare(disk, node, new RunHistory(1_000, List.of(1L)), 1);
+            Replacement.prepare(disk, node, new IncarnationHistory(1_000, List.of(1L)), 1);
         }
         delete(directory.resolve("zone-a"));
         assertThat(refusal(directory, 0)).asString().contains("zone b had not got all data back");
@@ -294,8 +294,8 @@ class LostZoneTest {
     void aDirectoryOfAnotherClusterIsRefused() throws Exception {
         try (Disk disk = FileDisk.open(directory.resolve("zone-c"))) {
             DurableFile file = new DurableFile(disk, "cluster");
-            Genesis own = Genesis.decode(file.read().orElseThrow());
-            file.replace(new Genesis(new UUID(1, 2), own.members(), 1).encode());
+            InitialCluster own = InitialCluster.decode(file.read().orElseThrow());
+            file.replace(new InitialCluster(new UUID(1, 2), own.members(), 1).encode());
         }
 
         assertThatThrownBy(() -> start().close())

@@ -30,7 +30,7 @@ class RegionPlanTest {
     private static void formCluster(Path directory) throws IOException {
         Files.createFile(
                 Files.createDirectories(directory.resolve("zone-b"))
-                        .resolve(IdentityFiles.GENESIS_FILE));
+                        .resolve(IdentityFiles.CLUSTER_FILE));
     }
 
     @Test

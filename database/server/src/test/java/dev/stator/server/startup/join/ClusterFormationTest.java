@@ -2,7 +2,7 @@ package dev.stator.server.startup.join;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.ClientAccess;
@@ -28,13 +28,13 @@ class ClusterFormationTest {
     @Test
     void aNodeThatIsRenamedIsRefusedWithTheNameThatItsDirectoryHas() throws Exception {
         try (NodeFiles files = NodeFiles.open(directory)) {
-            List<Genesis.Founder> members =
+            List<InitialCluster.InitialNode> members =
                     List.of(
-                            new Genesis.Founder("alpha", "a", files.nodeId()),
-                            new Genesis.Founder("beta", "b", new NodeId(1, 1)),
-                            new Genesis.Founder("gamma", "c", new NodeId(1, 2)));
-            new DurableFile(files.disk(), IdentityFiles.GENESIS_FILE)
-                    .replace(new Genesis(UUID.randomUUID(), members, 1).encode());
+                            new InitialCluster.InitialNode("alpha", "a", files.nodeId()),
+                            new InitialCluster.InitialNode("beta", "b", new NodeId(1, 1)),
+                            new InitialCluster.InitialNode("gamma", "c", new NodeId(1, 2)));
+            new DurableFile(files.disk(), IdentityFiles.CLUSTER_FILE)
+                    .replace(new InitialCluster(UUID.randomUUID(), members, 1).encode());
         }
         List<NodeEntry> nodes = new ArrayList<>();
         for (String name : List.of("renamed", "beta", "gamma")) {

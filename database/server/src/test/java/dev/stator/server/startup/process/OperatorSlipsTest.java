@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.bootstrap.formation.Genesis;
+import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.server.config.ConfigFile;
@@ -164,7 +164,7 @@ class OperatorSlipsTest {
         }
         FOUNDERS.forEach(this::awaitService);
         for (String name : FOUNDERS) {
-            await().atMost(PATIENCE).until(() -> levelOf(name) >= FeatureLevel.START_INQUIRY);
+            await().atMost(PATIENCE).until(() -> levelOf(name) >= FeatureLevel.START_CHECK);
         }
     }
 
@@ -254,7 +254,7 @@ class OperatorSlipsTest {
                 .close(); // A start that is killed early leaves this state.
         new Start("c1").with(Setting.DISK_REPLACED).succeeds();
         assertThat(root.resolve("c1").resolve("replacement")).exists();
-        await().atMost(PATIENCE).until(() -> levelOf("c1") >= FeatureLevel.START_INQUIRY);
+        await().atMost(PATIENCE).until(() -> levelOf("c1") >= FeatureLevel.START_CHECK);
     }
 
     @Test
@@ -402,9 +402,9 @@ class OperatorSlipsTest {
             Files.copy(own.resolve(file), foreign.resolve(file));
         }
         try (Disk disk = FileDisk.open(foreign)) {
-            DurableFile file = new DurableFile(disk, IdentityFiles.GENESIS_FILE);
-            Genesis genesis = Genesis.decode(file.read().orElseThrow());
-            file.replace(new Genesis(new UUID(1, 1), genesis.members(), 1).encode());
+            DurableFile file = new DurableFile(disk, IdentityFiles.CLUSTER_FILE);
+            InitialCluster genesis = InitialCluster.decode(file.read().orElseThrow());
+            file.replace(new InitialCluster(new UUID(1, 1), genesis.members(), 1).encode());
         }
     }
 }

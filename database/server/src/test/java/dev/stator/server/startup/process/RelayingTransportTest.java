@@ -2,7 +2,7 @@ package dev.stator.server.startup.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.bootstrap.identity.RunHistory;
+import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.model.Bytes;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Address;
@@ -98,7 +98,10 @@ class RelayingTransportTest {
         Envelope relayed = between(C, A, new RelayMessage.RelayedFrom(B, encoded(call(B, A))));
         assertThat(transport.receive(relayed)).isEqualTo(call(B, A));
 
-        assertThat(transport.following((_, _) -> false).admit(B, new RunHistory(1, List.of(7L))))
+        assertThat(
+                        transport
+                                .following((_, _) -> false)
+                                .admit(B, new IncarnationHistory(1, List.of(7L))))
                 .isFalse();
 
         assertThat(transport.receive(relayed)).isNull();

@@ -3,8 +3,8 @@ package dev.stator.server.startup.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.protocol.alarms.Alarm;
-import dev.stator.protocol.alarms.AlarmBook;
 import dev.stator.protocol.alarms.AlarmKind;
+import dev.stator.protocol.alarms.AlarmRegistry;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
@@ -30,7 +30,7 @@ class RouterComparisonTest {
     private List<RouterComparison> routers = routers(Settings.NONE, Settings.NONE, Settings.NONE);
     private int level = FeatureLevel.HIGHEST;
     private final List<Message> sent = new ArrayList<>();
-    private final AlarmBook alarmsOfFirst = new AlarmBook();
+    private final AlarmRegistry alarmsOfFirst = new AlarmRegistry();
     private long second;
 
     private static ClusterNode node(int number, String name) {

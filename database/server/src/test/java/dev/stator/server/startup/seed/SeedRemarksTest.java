@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.interchange.BadRecordException;
 import dev.stator.interchange.ItemRecord;
-import dev.stator.interchange.Notes;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.WarningSink;
 import dev.stator.interchange.csv.CsvOptions;
 import dev.stator.interchange.files.ItemFile;
-import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.json.TypeOverrides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class SeedRemarksTest {
         CsvOptions csv = new CsvOptions(null, List.of(), Map.of(), List.of("id"), false);
         ItemFile items =
                 new ItemFile(
-                        file, new ItemFile.Options(null, null, csv, PlainTypes.NONE, "people"));
+                        file, new ItemFile.Options(null, null, csv, TypeOverrides.NONE, "people"));
         List<String> byImport = new ArrayList<>();
         List<String> bySeed = new ArrayList<>();
 
@@ -71,15 +71,15 @@ class SeedRemarksTest {
                         line.contains("\"--types y\" fills the first columns; correct the file"));
     }
 
-    private static void read(ItemFile items, Notes notes) throws IOException {
+    private static void read(ItemFile items, WarningSink notes) throws IOException {
         try (RecordReader reader = items.open(notes, _ -> {})) {
             for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
                 assertThat(next.change()).isNotNull();
             }
         } catch (BadRecordException e) {
-            notes.remark(e.reason());
+            notes.warn(e.reason());
         } catch (UnreadableFileException e) {
-            notes.remark(e.reason());
+            notes.warn(e.reason());
         }
     }
 }

@@ -203,8 +203,6 @@ public final class AwakeReplicas {
         if (!awake.isEmpty() || sweeps()) {
             return 0;
         }
-        return alarms.isEmpty()
-                ? ReplicationGroup.ASLEEP
-                : Math.max(0, alarms.firstKey() - nowNanos);
+        return alarms.isEmpty() ? ReplicationGroup.IDLE : Math.max(0, alarms.firstKey() - nowNanos);
     }
 }

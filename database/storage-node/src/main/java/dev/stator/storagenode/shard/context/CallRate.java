@@ -2,7 +2,7 @@ package dev.stator.storagenode.shard.context;
 
 import dev.stator.protocol.admission.CallCost;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,13 +25,13 @@ public final class CallRate {
         sinceNanos = nowNanos;
     }
 
-    public void count(Waiter waiter) {
+    public void count(Tenant waiter) {
         calls += waiter.isJob() ? 0 : 1;
     }
 
     /** Counts a large item or a long page as the small calls that would cost as much. */
     public void countWork(long account, PartitionResponse answer) {
-        calls += account == Waiter.JOBS ? 0 : CallCost.of(answer) / SMALL_CALL_NANOS;
+        calls += account == Tenant.JOBS ? 0 : CallCost.of(answer) / SMALL_CALL_NANOS;
     }
 
     /**

@@ -130,6 +130,6 @@ public final class FullDisks {
     private boolean hasRoom(NodeId node, long now) {
         return node.equals(address.node())
                 ? !port.diskIsFull()
-                : !toldAtNanos.containsKey(node) && leases.heardIncarnation(node, now) != 0;
+                : !toldAtNanos.containsKey(node) && leases.reachableIncarnation(node, now) != 0;
     }
 }

@@ -34,7 +34,7 @@ public final class PeerWatch {
         nodes = present.stream().map(ClusterNode::node).toList();
         storageNodes =
                 NodeList.with(NodeRole.STORAGE, present).stream().map(ClusterNode::node).toList();
-        leases.know(nodes);
+        leases.setNodes(nodes);
         heard.keySet().retainAll(nodes);
         exchanging.keySet().retainAll(nodes);
     }
@@ -55,9 +55,9 @@ public final class PeerWatch {
     public boolean look(long nowNanos, Consumer<NodeId> heardAgain) {
         boolean news = false;
         for (NodeId node : nodes) {
-            long run = leases.heardIncarnation(node, nowNanos);
+            long run = leases.reachableIncarnation(node, nowNanos);
             Long before = heard.put(node, run);
-            long since = leases.exchangingSinceNanos(node);
+            long since = leases.connectedSinceNanos(node);
             Long sinceBefore = exchanging.put(node, since);
             news |=
                     (before != null && before != run)

@@ -168,7 +168,7 @@ public final class ShardContext {
 
     /** Returns null without an archive, and while the feature level allows no dated entries. */
     public @Nullable ClockJumps clockJumps() {
-        return port.featureLevel() >= FeatureLevel.DATINGS ? clockJumps : null;
+        return port.featureLevel() >= FeatureLevel.TIME_RECORDS ? clockJumps : null;
     }
 
     public long wallClockMicros() {

@@ -229,7 +229,7 @@ public final class HostedReplicas {
                 && !group.equals(GroupId.SYSTEM) // Every start hosts it again.
                 && tombstones
                         .find(group)
-                        .map(it -> it.left().equals(Optional.of(ReplicaRecord.Left.NOTHING)))
+                        .map(it -> it.removal().equals(Optional.of(ReplicaRecord.Removal.NOTHING)))
                         .orElse(shard.port().featureLevel() >= FeatureLevel.REJOINING_MEMBERS);
     }
 
@@ -268,11 +268,11 @@ public final class HostedReplicas {
         if (hosts(group) || !tombstones.mayJoin(group) || ownership.awaitsSplit(descriptor)) {
             return;
         }
-        ReplicaRecord.Left left = tombstones.leftTo(descriptor);
+        ReplicaRecord.Removal left = tombstones.leftTo(descriptor);
         HostedReplica replica =
                 HostedReplica.open(shard, host, descriptor, null, StorePosition.NONE);
         add(replica);
-        if (logged.mayHaveLostLogOf(group) && left.equals(ReplicaRecord.Left.NOTHING)) {
+        if (logged.mayHaveLostLogOf(group) && left.equals(ReplicaRecord.Removal.NOTHING)) {
             replica.startWithoutLog(); // The promises of an earlier replica are unknown.
         } else {
             replica.join(left);
@@ -293,7 +293,7 @@ public final class HostedReplicas {
      *
      * @param left what a later replica of the group must know; empty if the whole group ends
      */
-    public void drop(GroupId group, Optional<ReplicaRecord.Left> left, Runnable afterwards) {
+    public void drop(GroupId group, Optional<ReplicaRecord.Removal> left, Runnable afterwards) {
         HostedReplica replica = byId.get(group);
         if (replica == null) {
             afterwards.run();
@@ -306,7 +306,7 @@ public final class HostedReplicas {
     }
 
     private void dropSpooled(
-            GroupId group, Optional<ReplicaRecord.Left> left, Runnable afterwards) {
+            GroupId group, Optional<ReplicaRecord.Removal> left, Runnable afterwards) {
         HostedReplica replica = byId.get(group);
         Runnable then =
                 () -> {
@@ -322,7 +322,7 @@ public final class HostedReplicas {
         }
     }
 
-    private void dropNow(GroupId group, Optional<ReplicaRecord.Left> left) {
+    private void dropNow(GroupId group, Optional<ReplicaRecord.Removal> left) {
         HostedReplica replica = replicas.remove(group);
         if (replica == null) {
             return;

@@ -89,22 +89,22 @@ public final class Tombstones {
     boolean mayJoin(GroupId group) {
         return !ended.contains(group)
                 && !leaving.contains(group)
-                && find(group).map(before -> before.left().isPresent()).orElse(true);
+                && find(group).map(before -> before.removal().isPresent()).orElse(true);
     }
 
     /**
      * Returns what a former replica has left to a joining one. If there was none it writes a
      * tombstone, so that a restart finds the rows that the store gets before the replica has a log.
      */
-    ReplicaRecord.Left leftTo(ReplicaDescriptor joining) {
+    ReplicaRecord.Removal leftTo(ReplicaDescriptor joining) {
         GroupId group = joining.group();
         if (!dropped.containsKey(group)) {
             ownership.awaitsLog(group);
             write(
-                    new Dropped(joining, Optional.of(ReplicaRecord.Left.NOTHING)),
+                    new Dropped(joining, Optional.of(ReplicaRecord.Removal.NOTHING)),
                     () -> ownership.logged(group));
         }
-        return find(group).flatMap(Dropped::left).orElseThrow();
+        return find(group).flatMap(Dropped::removal).orElseThrow();
     }
 
     /** Forgets the tombstone of a joining replica that has its first log. */
@@ -116,7 +116,7 @@ public final class Tombstones {
      * Writes a tombstone, and deletes the items once it is durable. Until then a restart needs them
      * to replay the log.
      */
-    void bury(HostedReplica replica, Optional<ReplicaRecord.Left> left) {
+    void bury(HostedReplica replica, Optional<ReplicaRecord.Removal> left) {
         Invariants.check(
                 replica.stopped(), "only a stopped replica gets a tombstone", replica.id(), left);
         leaving.add(replica.id());

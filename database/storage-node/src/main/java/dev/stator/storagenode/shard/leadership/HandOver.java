@@ -85,7 +85,7 @@ public final class HandOver {
         }
         if (shard.port().isWithdrawn()) {
             retreat.advance(replicas, _ -> true, shard.nowNanos());
-        } else if (shard.leases().flickers(shard.nowNanos())) {
+        } else if (shard.leases().isFlapping(shard.nowNanos())) {
             retreat.advance(replicas, this::lacksSteadyQuorum, shard.nowNanos());
         }
         if (!isFit() && replicas.stream().anyMatch(HostedReplica::leads) && !waitsForRoom()) {
@@ -94,7 +94,7 @@ public final class HandOver {
     }
 
     private boolean lacksSteadyQuorum(HostedReplica replica) {
-        return !shard.leases().hasSteadyQuorum(replica.group().configuration(), shard.nowNanos());
+        return !shard.leases().hasStableQuorum(replica.group().configuration(), shard.nowNanos());
     }
 
     private boolean isBetterLedElsewhere(HostedReplica replica) {
@@ -142,7 +142,7 @@ public final class HandOver {
      *
      * @return whether the replica should campaign at once
      */
-    public boolean succeeds(HostedReplica replica, GroupMessage.HandedOver handedOver) {
+    public boolean succeeds(HostedReplica replica, GroupMessage.LeadershipTransfer handedOver) {
         boolean passesOn =
                 (replica.storage().isDamaged() || shard.port().isWithdrawn())
                         && handedOver.successors().size() > 2;
@@ -153,7 +153,7 @@ public final class HandOver {
                         && !isBetterLedElsewhere(replica);
         boolean succeeds =
                 handedOver.isFor(shard.address().node())
-                        && replica.group().succeed(handedOver, wantsToLead, shard.nowNanos());
+                        && replica.group().takeOver(handedOver, wantsToLead, shard.nowNanos());
         if (succeeds) {
             shard.port().hastenStore(Urgency.NOW); // A leader serves once its store has everything.
         }
@@ -187,6 +187,6 @@ public final class HandOver {
 
     private boolean isSettled(HostedReplica replica) {
         return replica.stopped()
-                || (!replica.leads() && replica.group().hearsLeader(shard.nowNanos()));
+                || (!replica.leads() && replica.group().reachesLeader(shard.nowNanos()));
     }
 }

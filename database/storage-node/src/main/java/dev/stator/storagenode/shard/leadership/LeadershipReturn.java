@@ -39,7 +39,7 @@ public final class LeadershipReturn {
 
             @Override
             public boolean leadsForFirst(long nowNanos) {
-                return replica.group().leadsForFirst(nowNanos);
+                return replica.group().isPreferredLeaderReady(nowNanos);
             }
 
             @Override

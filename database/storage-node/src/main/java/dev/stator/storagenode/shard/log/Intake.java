@@ -118,7 +118,7 @@ public final class Intake {
         return accept.entries().stream()
                 .noneMatch(entry ->
                         entry.kind() == LogEntry.Kind.COMMAND
-                                && CommandCodec.needsRoom(entry.payload()));
+                                && CommandCodec.needsFreeSpace(entry.payload()));
     }
 
     private boolean hasMemoryFor(GroupMessage.Accept accept, long logBytes) {

@@ -1,7 +1,7 @@
 package dev.stator.storagenode.shard.log;
 
-import dev.stator.replication.KeptLog;
 import dev.stator.replication.Limits;
+import dev.stator.replication.RetainedLog;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class LogBudget {
 
         long logSizeBytes();
 
-        KeptLog keptLog();
+        RetainedLog keptLog();
 
         /**
          * Cuts as much of the log as may be cut.
@@ -68,7 +68,7 @@ public final class LogBudget {
     /** One replica's part of the sums. The replica updates it, so an idle one costs no time. */
     public final class Share {
         private long logBytes;
-        private KeptLog kept = KeptLog.NONE;
+        private RetainedLog kept = RetainedLog.NONE;
         private boolean isClosed;
 
         public void update(Holder replica) {
@@ -79,11 +79,11 @@ public final class LogBudget {
 
         /** Takes a dropped replica out of the sums for good. */
         public void close() {
-            become(0, KeptLog.NONE);
+            become(0, RetainedLog.NONE);
             isClosed = true;
         }
 
-        private void become(long newBytes, KeptLog newKept) {
+        private void become(long newBytes, RetainedLog newKept) {
             countedBytes += newBytes - logBytes;
             countedKeptBytes += newKept.bytes() - kept.bytes();
             catchUpBytes += newKept.forSnapshotBytes() - kept.forSnapshotBytes();

@@ -1,6 +1,6 @@
 package dev.stator.storagenode.shard.port;
 
-import dev.stator.protocol.messages.HealingMessage.DatedEntry;
+import dev.stator.protocol.messages.StreamRepairMessage.TimedEntry;
 import dev.stator.replication.GroupId;
 import java.util.List;
 
@@ -35,5 +35,5 @@ public interface HealingPort {
      *
      * @param afterLsn no record is missing between this LSN and the last of the entries
      */
-    void fill(GroupId group, long afterLsn, List<DatedEntry> entries, long nowMillis);
+    void fill(GroupId group, long afterLsn, List<TimedEntry> entries, long nowMillis);
 }

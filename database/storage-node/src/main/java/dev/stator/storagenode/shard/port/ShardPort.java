@@ -3,7 +3,7 @@ package dev.stator.storagenode.shard.port;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.format.ReplicaRecord;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
@@ -70,7 +70,7 @@ public interface ShardPort {
      * Makes the reads where {@link #scanStore} scans, or none of them if the waiter's time passes
      * first.
      */
-    void readStore(ChainedReads reads, Waiter waiter, Runnable then, Consumer<String> damaged);
+    void readStore(ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged);
 
     VectorCache vectorCache();
 
@@ -90,7 +90,7 @@ public interface ShardPort {
     record StoreScan(StoreRange range, boolean forward, Collector collector, long account) {
         /** A scan for the system. */
         public StoreScan(StoreRange range, boolean forward, Collector collector) {
-            this(range, forward, collector, Waiter.NONE.account());
+            this(range, forward, collector, Tenant.NONE.account());
         }
     }
 

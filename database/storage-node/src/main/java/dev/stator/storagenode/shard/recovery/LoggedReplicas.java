@@ -205,7 +205,7 @@ public final class LoggedReplicas {
         boolean lacked = false;
         long keptLsn = ends.keptLsns().getOrDefault(group.value(), 0L);
         for (LogEntry entry : log.entries(keptLsn, position.appliedLsn())) {
-            if (StreamEntry.isTold(entry)) {
+            if (StreamEntry.isStreamed(entry)) {
                 port.keepInLog(group, entry);
                 lacked = true;
             }
@@ -249,7 +249,7 @@ public final class LoggedReplicas {
 
     /** Returns whether the store has changes for a stream that the replica's log has lost. */
     private static boolean isAhead(StorePosition position, RecoveredReplica log) {
-        if (position.appliedLsn() == 0 || position.isVoid()) {
+        if (position.appliedLsn() == 0 || position.isNoStore()) {
             return false;
         }
         try {

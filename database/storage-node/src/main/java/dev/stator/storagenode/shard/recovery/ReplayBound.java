@@ -77,10 +77,10 @@ final class ReplayBound {
         long appliedLsn =
                 ends.positions().getOrDefault(group.value(), StorePosition.NONE).appliedLsn();
         long keptLsn = ends.keptLsns().getOrDefault(group.value(), 0L);
-        log.cutTo(keptBytes, entry -> entry.lsn() < appliedLsn && isKept(entry, keptLsn));
+        log.truncateToSize(keptBytes, entry -> entry.lsn() < appliedLsn && isKept(entry, keptLsn));
     }
 
     private static boolean isKept(LogEntry entry, long keptLsn) {
-        return entry.lsn() <= keptLsn || !StreamEntry.isTold(entry);
+        return entry.lsn() <= keptLsn || !StreamEntry.isStreamed(entry);
     }
 }

@@ -1,8 +1,8 @@
 package dev.stator.storagenode.shard.replica;
 
+import dev.stator.replication.BacklogRange;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.LogEntry;
-import dev.stator.replication.Stretch;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class BacklogReading {
     private final int maxBytes;
     private final SortedMap<Long, LogEntry> found = new TreeMap<>();
 
-    BacklogReading(Stretch stretch) {
+    BacklogReading(BacklogRange stretch) {
         this.maxBytes = stretch.maxBytes();
         if (stretch.afterLsn() == 0) {
             found.put(0L, placeholder(0, Ballot.NONE));

@@ -2,12 +2,12 @@ package dev.stator.storagenode.shard.replica;
 
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.StreamEntry;
+import dev.stator.replication.BacklogRange;
 import dev.stator.replication.BacklogSender;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
-import dev.stator.replication.Stretch;
 import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ public final class Backlogs {
 
     private void keepForMembers(HostedReplica replica, long toLsn) {
         ReplicationGroup group = replica.group();
-        long afterLsn = Math.max(group.baseLsn(), group.lackedAboveLsn(shard.nowNanos()));
+        long afterLsn = Math.max(group.baseLsn(), group.neededAboveLsn(shard.nowNanos()));
         if (afterLsn >= toLsn || !replica.isUsable()) {
             kept.remove(replica.id());
             return;
@@ -115,7 +115,7 @@ public final class Backlogs {
         entries.add(BacklogReading.placeholder(afterLsn, group.ballotAt(afterLsn)));
         for (long lsn = afterLsn + 1; lsn <= toLsn; lsn++) {
             LogEntry entry = group.entry(lsn);
-            if (!StreamEntry.isTold(entry)) {
+            if (!StreamEntry.isStreamed(entry)) {
                 entries.add(entry);
             }
         }
@@ -159,7 +159,7 @@ public final class Backlogs {
      * @param then gets the first entries of the stretch, without a gap. It is not called if the
      *     reader asks for another stretch before its turn
      */
-    void read(Reader reader, Stretch stretch, Consumer<List<LogEntry>> then) {
+    void read(Reader reader, BacklogRange stretch, Consumer<List<LogEntry>> then) {
         await(
                 reader,
                 () -> Optional.of(stretch),
@@ -172,8 +172,8 @@ public final class Backlogs {
     /** Queues a read. Readers take turns. */
     private void await(
             Reader reader,
-            Supplier<Optional<Stretch>> wanted,
-            BiConsumer<Stretch, List<LogEntry>> then) {
+            Supplier<Optional<BacklogRange>> wanted,
+            BiConsumer<BacklogRange, List<LogEntry>> then) {
         waiting.put(
                 reader,
                 () -> wanted.get().ifPresent(stretch -> read(reader.group(), stretch, then)));
@@ -186,7 +186,8 @@ public final class Backlogs {
         }
     }
 
-    private void read(GroupId group, Stretch stretch, BiConsumer<Stretch, List<LogEntry>> then) {
+    private void read(
+            GroupId group, BacklogRange stretch, BiConsumer<BacklogRange, List<LogEntry>> then) {
         reads++;
         ShardPort port = shard.port();
         BacklogReading reading = new BacklogReading(stretch);

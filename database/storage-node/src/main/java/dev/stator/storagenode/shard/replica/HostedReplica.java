@@ -10,13 +10,13 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupPort;
 import dev.stator.replication.GroupRecord;
-import dev.stator.replication.KeptLog;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.LogPages;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.RecoveredReplica;
 import dev.stator.replication.ReplicationGroup;
+import dev.stator.replication.RetainedLog;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.shard.context.AwakeReplicas;
@@ -106,7 +106,7 @@ public final class HostedReplica
         RecoveredReplica log = new RecoveredReplica();
         log.replay(new GroupRecord.Checkpoint(Ballot.NONE, lsn, Ballot.NONE, List.of()));
         return new HostedReplica(
-                shard, host, descriptor, origin(descriptor, log, false), StorePosition.VOID);
+                shard, host, descriptor, origin(descriptor, log, false), StorePosition.NO_STORE);
     }
 
     public void startAsChild() {
@@ -130,7 +130,7 @@ public final class HostedReplica
      *
      * @param before the promise and LSN that the node's previous replica of the group has left
      */
-    public void join(ReplicaRecord.Left before) {
+    public void join(ReplicaRecord.Removal before) {
         storage.startVoid();
         group.join(before.promised(), before.lsn(), shard.nowNanos());
     }
@@ -207,19 +207,19 @@ public final class HostedReplica
     }
 
     public void handOver(long nowNanos) {
-        group.handOver(nowNanos);
+        group.transferLeadership(nowNanos);
         shard.wake(this);
     }
 
     @Override
-    public KeptLog keptLog() {
-        return group.keptLog();
+    public RetainedLog keptLog() {
+        return group.retainedLog();
     }
 
     @Override
     public long leaveBehind(long nowNanos) {
         long before = group.logSizeBytes();
-        group.leaveBehind(nowNanos);
+        group.forceTruncation(nowNanos);
         long cut = before - group.logSizeBytes();
         if (cut > 0) {
             logShare.update(this);
@@ -297,7 +297,7 @@ public final class HostedReplica
     @Override
     public long onTick(boolean mayCampaign) {
         if (stopped) {
-            return ReplicationGroup.ASLEEP;
+            return ReplicationGroup.IDLE;
         }
         boolean feeds = indexes.advance();
         long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
@@ -313,7 +313,7 @@ public final class HostedReplica
 
     @Override
     public boolean campaigns() {
-        return !stopped && group.campaigns();
+        return !stopped && group.isCandidate();
     }
 
     public void flush() {
@@ -340,7 +340,7 @@ public final class HostedReplica
 
     @Override
     public void send(NodeId to, GroupMessage message) {
-        if (message instanceof GroupMessage.Inquiry
+        if (message instanceof GroupMessage.PreVote
                 && Invitations.isOfChild(group.configuration())) {
             unanswered(to); // The member's parent may never reach the split, and the child may need
             // its vote.
@@ -429,7 +429,7 @@ public final class HostedReplica
 
     @Override
     public void removed(Ballot promised, long lsn) {
-        host.removed(this, new ReplicaRecord.Left(promised, lsn));
+        host.removed(this, new ReplicaRecord.Removal(promised, lsn));
     }
 
     @Override
@@ -444,7 +444,7 @@ public final class HostedReplica
     }
 
     @Override
-    public long cuts(long toLsn) {
+    public long beforeTruncation(long toLsn) {
         return host.backlogs().keep(this, indexes.release(toLsn));
     }
 

@@ -5,20 +5,20 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.Command;
-import dev.stator.protocol.format.PartitionState.Records;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.PartitionState.ChangeRecords;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.IndexMessage;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.protocol.messages.IndexMessage.AskLog;
-import dev.stator.protocol.messages.IndexMessage.ChangesNotTaken;
-import dev.stator.protocol.messages.IndexMessage.ChangesTaken;
+import dev.stator.protocol.messages.IndexMessage.ChangesApplied;
+import dev.stator.protocol.messages.IndexMessage.ChangesRefused;
 import dev.stator.protocol.messages.IndexMessage.DefineTable;
 import dev.stator.protocol.messages.IndexMessage.EndStreamShard;
 import dev.stator.protocol.messages.IndexMessage.EntriesListed;
 import dev.stator.protocol.messages.IndexMessage.ListEntries;
-import dev.stator.protocol.messages.IndexMessage.LogTold;
+import dev.stator.protocol.messages.IndexMessage.LogEntries;
 import dev.stator.protocol.messages.IndexMessage.TableDefined;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StoreRange;
@@ -179,7 +179,7 @@ public final class IndexMaintenance implements FeedHost {
                 }
             }
             case EndStreamShard end -> endStreamShard(from, end);
-            case TakeChanges take -> take(from, take);
+            case ApplyChanges take -> take(from, take);
             case AskLog ask -> tellLog(from, ask);
             case ListEntries list ->
                     list(
@@ -199,11 +199,11 @@ public final class IndexMaintenance implements FeedHost {
                                                     find,
                                                     answer)
                                             .begin());
-            case ChangesTaken _, EntriesListed _, LogTold _ -> {
+            case ChangesApplied _, EntriesListed _, LogEntries _ -> {
                 propagator.answered(from.node(), message);
                 advance();
             }
-            case ChangesNotTaken _ -> propagator.answered(from.node(), message);
+            case ChangesRefused _ -> propagator.answered(from.node(), message);
             case TableDefined _ ->
                     throw new IllegalArgumentException("not for a storage node: " + message);
         }
@@ -236,7 +236,7 @@ public final class IndexMaintenance implements FeedHost {
                         asked.define.group(),
                         asked.define.version(),
                         backfilled,
-                        replica.partition().tableCatalog().flatMap(TableCatalog::stream)));
+                        replica.partition().tableCatalog().flatMap(TableMetadata::stream)));
     }
 
     private void endStreamShard(Address from, EndStreamShard end) {
@@ -263,11 +263,11 @@ public final class IndexMaintenance implements FeedHost {
                                                                 catalog.stream()))));
     }
 
-    private void take(Address from, TakeChanges take) {
+    private void take(Address from, ApplyChanges take) {
         if (!replica.isUsable()) {
             send(
                     from,
-                    new ChangesNotTaken(
+                    new ChangesRefused(
                             take.callId(), take.group(), take.source(), Optional.empty()));
             return;
         }
@@ -278,12 +278,12 @@ public final class IndexMaintenance implements FeedHost {
                                 send(
                                         from,
                                         position.isPresent()
-                                                ? new ChangesTaken(
+                                                ? new ChangesApplied(
                                                         take.callId(),
                                                         take.group(),
                                                         take.source(),
                                                         position.get())
-                                                : new ChangesNotTaken(
+                                                : new ChangesRefused(
                                                         take.callId(),
                                                         take.group(),
                                                         take.source(),
@@ -302,7 +302,7 @@ public final class IndexMaintenance implements FeedHost {
                     ask.index(),
                     ask.afterLsn(),
                     toLsn,
-                    entries -> send(from, new LogTold(ask.callId(), ask.group(), entries)));
+                    entries -> send(from, new LogEntries(ask.callId(), ask.group(), entries)));
         }
     }
 
@@ -317,7 +317,7 @@ public final class IndexMaintenance implements FeedHost {
                                 from,
                                 listed.isPresent()
                                         ? listed.get()
-                                        : new ChangesNotTaken(
+                                        : new ChangesRefused(
                                                 list.callId(),
                                                 list.group(),
                                                 source,
@@ -341,7 +341,7 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public Optional<TableCatalog> catalog() {
+    public Optional<TableMetadata> catalog() {
         return replica.isUsable() ? replica.partition().tableCatalog() : Optional.empty();
     }
 
@@ -409,7 +409,7 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public Records records() {
+    public ChangeRecords records() {
         return replica.partition().committed().records();
     }
 
@@ -427,7 +427,7 @@ public final class IndexMaintenance implements FeedHost {
     public void trim(long upToLsn, long upToBytes) {
         replica.partition()
                 .metadata()
-                .changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
+                .changeRecords(new Command.RecordsTruncated(upToLsn, upToBytes));
     }
 
     @Override

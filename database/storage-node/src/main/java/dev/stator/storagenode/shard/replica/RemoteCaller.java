@@ -1,6 +1,6 @@
 package dev.stator.storagenode.shard.replica;
 
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.storagenode.partition.PartitionHost;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record RemoteCaller(
         Address address,
         long callId,
-        Waiter waiter,
+        Tenant waiter,
         long deadlineNanos,
         ReplicaCaps.@Nullable Examined examined,
         BatchAnswers.@Nullable Slot slot)
@@ -29,7 +29,7 @@ record RemoteCaller(
             BatchAnswers.@Nullable Slot slot,
             long nowNanos) {
         long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
-        return new RemoteCaller(from, call.callId(), call.waiter(), deadlineNanos, examined, slot);
+        return new RemoteCaller(from, call.callId(), call.tenant(), deadlineNanos, examined, slot);
     }
 
     @Override
@@ -47,10 +47,10 @@ record RemoteCaller(
     }
 
     /** Returns the waiter with the time that it has left now. */
-    Waiter waiterAt(long nowNanos) {
+    Tenant waiterAt(long nowNanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
         return waiter.hasDeadline()
-                ? new Waiter(waiter.account(), (int) Math.max(1, millis))
+                ? new Tenant(waiter.account(), (int) Math.max(1, millis))
                 : waiter;
     }
 }

@@ -5,10 +5,10 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.admission.PartitionBuckets;
 import dev.stator.protocol.admission.PartitionBuckets.Verdict;
 import dev.stator.protocol.admission.Throttling;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.storagenode.partition.Partition;
@@ -29,7 +29,7 @@ final class ReplicaCaps {
     record Examined(
             PartitionRequest<?> request,
             PlacementKey key,
-            Charge least,
+            ConsumedUnits least,
             Verdict verdict,
             boolean isEnforced) {
         boolean isThrottled() {
@@ -50,11 +50,11 @@ final class ReplicaCaps {
     /** Returns null for a call that no cap applies to. */
     @Nullable Examined examine(
             Throttling throttling, Partition partition, PartitionCall call, long nowNanos) {
-        if (!call.waiter().isClient() || call.waiter().account() == Waiter.PROBES) {
+        if (!call.tenant().isClient() || call.tenant().account() == Tenant.PROBES) {
             return null;
         }
         PartitionRequest<?> request = call.request();
-        Charge least = Charge.least(request);
+        ConsumedUnits least = ConsumedUnits.least(request);
         PlacementKey key = keyOf(request);
         if (least.isFree()
                 || request.isOfReplication()
@@ -84,7 +84,8 @@ final class ReplicaCaps {
 
     /** Settles a call, counts its units as heat, and returns the answer for its router. */
     PartitionResponse answer(Examined call, PartitionResponse response, Heat heat, long nowNanos) {
-        Charge cost = call.isThrottled() ? call.least() : Charge.of(call.request(), response);
+        ConsumedUnits cost =
+                call.isThrottled() ? call.least() : ConsumedUnits.of(call.request(), response);
         if (call.isEnforced()) {
             heat.offer(buckets.secondsOf(cost), call.writes());
             boolean isOverCap =

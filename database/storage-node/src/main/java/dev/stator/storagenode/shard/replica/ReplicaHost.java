@@ -23,7 +23,7 @@ public interface ReplicaHost {
     void onDefect(ReplicaStorage storage);
 
     /** Has the replica dropped once the current events are handled: its group has removed it. */
-    void removed(HostedReplica replica, ReplicaRecord.Left left);
+    void removed(HostedReplica replica, ReplicaRecord.Removal left);
 
     /** Reports that a joining replica has its first log. */
     void joined(HostedReplica replica);

@@ -10,7 +10,7 @@ import dev.stator.protocol.format.PartitionState;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
@@ -103,7 +103,7 @@ public final class ReplicaStorage implements PartitionHost {
         this.changes = new LoggedChanges(shard.port(), descriptor.group());
         this.reportAtNanos = shard.nowNanos();
         this.heat = new Heat(descriptor, shard.nowNanos());
-        boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
+        boolean isWhole = !position.isNoStore() && position.appliedLsn() >= group.baseLsn();
         Partition found = isWhole ? partitionAt(position) : null;
         this.partition =
                 found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
@@ -131,7 +131,7 @@ public final class ReplicaStorage implements PartitionHost {
             holds(position.appliedLsn(), state.appliedBallot());
             group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
         } else {
-            if (position.appliedLsn() == 0 && !position.isVoid()) {
+            if (position.appliedLsn() == 0 && !position.isNoStore()) {
                 host.markVoid(id()); // An undecodable position stays: another version may read it.
             }
             group.loseStore();
@@ -190,7 +190,7 @@ public final class ReplicaStorage implements PartitionHost {
             for (int i = 0; i < writes.size(); i++) {
                 var part =
                         new Message.PartitionCall(
-                                call.callId(), call.group(), writes.get(i), call.waiter());
+                                call.callId(), call.group(), writes.get(i), call.tenant());
                 onCall(from, part, new BatchAnswers.Slot(answers, i));
             }
         } else {
@@ -201,7 +201,7 @@ public final class ReplicaStorage implements PartitionHost {
     private void onCall(
             Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
         host.onCall();
-        shard.calls().count(call.waiter());
+        shard.calls().count(call.tenant());
         boolean waits =
                 call.request() instanceof PartitionRequest.Range
                         && shard.port()
@@ -319,7 +319,7 @@ public final class ReplicaStorage implements PartitionHost {
     /** Takes the committed LSN from a message of the current leader. */
     void leaderSaid(GroupMessage.Accept accept) {
         long now = shard.nowNanos();
-        freshness.leaderSaid(accept.ballot(), accept.committedLsn(), group.hearsLeader(now), now);
+        freshness.leaderSaid(accept.ballot(), accept.committedLsn(), group.reachesLeader(now), now);
     }
 
     /**
@@ -349,7 +349,7 @@ public final class ReplicaStorage implements PartitionHost {
      * @return false if the snapshot has become useless
      */
     public boolean install(long lsn, byte[] encodedState) {
-        if (!group.isMadeWholeBy(lsn)) {
+        if (!group.isRebuiltBy(lsn)) {
             host.markVoid(id());
             return false;
         }
@@ -421,7 +421,7 @@ public final class ReplicaStorage implements PartitionHost {
 
     @Override
     public OptionalLong propose(byte[] command) {
-        boolean hasRoom = !CommandCodec.needsRoom(command) || !diskIsFull();
+        boolean hasRoom = !CommandCodec.needsFreeSpace(command) || !diskIsFull();
         if (!hasRoom
                 || !shard.intake().takesProposals()
                 || !shard.logs().takes(replica, command.length)) {
@@ -487,7 +487,7 @@ public final class ReplicaStorage implements PartitionHost {
         boolean upToDate =
                 group.leads()
                         ? partition.serves()
-                        : group.exchangesWithLeader(now)
+                        : group.isConnectedToLeader(now)
                                 && freshness.hasAllOf(group.leaderBallot());
         if (upToDate) {
             freshness.renew(now);
@@ -515,10 +515,10 @@ public final class ReplicaStorage implements PartitionHost {
 
     @Override
     public void read(ChainedReads reads, Caller caller, Runnable then, Runnable damaged) {
-        Waiter waiter =
+        Tenant waiter =
                 caller instanceof RemoteCaller remote
                         ? remote.waiterAt(shard.nowNanos())
-                        : Waiter.NONE;
+                        : Tenant.NONE;
         shard.port()
                 .readStore(
                         reads,

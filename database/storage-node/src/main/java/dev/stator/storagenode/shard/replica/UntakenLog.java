@@ -1,10 +1,10 @@
 package dev.stator.storagenode.shard.replica;
 
 import dev.stator.model.table.TableId;
+import dev.stator.replication.BacklogRange;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
-import dev.stator.replication.Stretch;
 import dev.stator.storagenode.indexes.FeedHost;
 import dev.stator.storagenode.shard.context.ShardContext;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ final class UntakenLog {
         }
         backlogs.read(
                 new Backlogs.Reader(group.id(), node, index),
-                new Stretch(afterLsn, Math.min(toLsn, group.baseLsn()), FeedHost.PAGE_BYTES),
+                new BacklogRange(afterLsn, Math.min(toLsn, group.baseLsn()), FeedHost.PAGE_BYTES),
                 then);
     }
 }

@@ -2,12 +2,12 @@ package dev.stator.storagenode.shard.report;
 
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.MetadataMessage.CommittedSplit;
 import dev.stator.protocol.messages.MetadataMessage.ContentsCounted;
 import dev.stator.protocol.messages.MetadataMessage.GroupContents;
 import dev.stator.protocol.messages.MetadataMessage.GroupProgress;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
-import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
-import dev.stator.protocol.messages.MetadataMessage.ProgressTold;
+import dev.stator.protocol.messages.MetadataMessage.ProgressReported;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.PushSplits;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -56,7 +56,7 @@ public final class ReportSender {
 
     /** What a shard knows of the groups that it leads, besides their routes. */
     public interface Source {
-        Optional<MadeSplit> lastSplit(GroupId group);
+        Optional<CommittedSplit> lastSplit(GroupId group);
 
         SequencedMap<NodeId, Long> missingEntries(GroupId group);
 
@@ -220,7 +220,7 @@ public final class ReportSender {
         tellMemDs(inTurn(memDsNodes, memDsTurn, MEMDS_NODES_MAX), slice, source);
         tellAdmins(slice);
         tellAdmins(
-                new ProgressTold(
+                new ProgressReported(
                         slice.routes().stream()
                                 .map(route ->
                                         new GroupProgress(

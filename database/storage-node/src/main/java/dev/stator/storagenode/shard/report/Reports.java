@@ -5,9 +5,9 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.SplitHistory;
+import dev.stator.protocol.messages.MetadataMessage.CommittedSplit;
 import dev.stator.protocol.messages.MetadataMessage.GroupContents;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
-import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
 import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
 import dev.stator.protocol.messages.SplitMessage;
 import dev.stator.protocol.partitions.Members;
@@ -134,7 +134,7 @@ public final class Reports {
                 .forEach(told::add);
         findings.clear();
         if (!told.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
-            sender.tellAdmins(new SplitMessage.FindingsTold(told));
+            sender.tellAdmins(new SplitMessage.FindingsReported(told));
         }
     }
 
@@ -159,7 +159,7 @@ public final class Reports {
         }
 
         @Override
-        public Optional<MadeSplit> lastSplit(GroupId group) {
+        public Optional<CommittedSplit> lastSplit(GroupId group) {
             HostedReplica parent = byGroup.get(group);
             return parent == null || shard.port().featureLevel() < FeatureLevel.SPLITS_ANNOUNCED
                     ? Optional.empty()
@@ -184,11 +184,11 @@ public final class Reports {
         }
     }
 
-    private static MadeSplit made(HostedReplica parent, SplitHistory.Split split) {
+    private static CommittedSplit made(HostedReplica parent, SplitHistory.Split split) {
         long child = split.child().value();
         List<MemberDescriptor> members =
                 parent.group().configuration().members().stream().map(Members::describe).toList();
-        return new MadeSplit(
+        return new CommittedSplit(
                 parent.id(),
                 new OwnedPartition(
                         new TableId(parent.descriptor().tableId()),

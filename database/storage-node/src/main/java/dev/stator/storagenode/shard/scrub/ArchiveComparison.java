@@ -6,7 +6,7 @@ import dev.stator.protocol.scrub.ScrubFinding;
 import dev.stator.protocol.scrub.ScrubFinding.Kind;
 import dev.stator.protocol.scrub.ScrubMessage.Digest;
 import dev.stator.protocol.scrub.ScrubPass;
-import dev.stator.protocol.scrub.ScrubPass.Archive;
+import dev.stator.protocol.scrub.ScrubPass.ArchiveCoverage;
 import dev.stator.protocol.scrub.ScrubState;
 import dev.stator.storagenode.shard.port.ArchiveCopy.Outcome;
 import java.util.ArrayDeque;
@@ -59,18 +59,18 @@ final class ArchiveComparison {
         this.progress = progress;
     }
 
-    private Archive coverage() {
+    private ArchiveCoverage coverage() {
         return progress.pass().coverage().archive();
     }
 
     /** Returns whether the archive still takes part in this pass. */
     private boolean takesPart() {
-        return coverage() == Archive.COMPARED;
+        return coverage() == ArchiveCoverage.COMPARED;
     }
 
     /** Returns whether the archive may have a copy that this pass cannot ask. */
     boolean isAway() {
-        return coverage() == Archive.AWAY;
+        return coverage() == ArchiveCoverage.AWAY;
     }
 
     /** Notes the digest of the items on which the replicas have agreed. */
@@ -130,12 +130,12 @@ final class ArchiveComparison {
     }
 
     private void leaveOut(Outcome outcome) {
-        Archive reason =
+        ArchiveCoverage reason =
                 switch (outcome) {
-                    case NOT_ARCHIVED -> Archive.NONE;
-                    case GAP, SUPERSEDED -> Archive.GAP;
-                    case DAMAGED -> Archive.DAMAGED;
-                    case READ, BEHIND, AWAY -> Archive.AWAY;
+                    case NOT_ARCHIVED -> ArchiveCoverage.NONE;
+                    case GAP, SUPERSEDED -> ArchiveCoverage.GAP;
+                    case DAMAGED -> ArchiveCoverage.DAMAGED;
+                    case READ, BEHIND, AWAY -> ArchiveCoverage.AWAY;
                 };
         progress.cover(progress.pass().coverage().with(reason));
         if (isBlocked && Objects.requireNonNull(checking).digest().isPresent()) {
@@ -185,7 +185,7 @@ final class ArchiveComparison {
      */
     Optional<ArchiveQuestion> askForRows(Step step, Bytes from, Bytes to) {
         return step.items(from, to)
-                .filter(_ -> coverage() != Archive.NONE && !isAway())
+                .filter(_ -> coverage() != ArchiveCoverage.NONE && !isAway())
                 .map(items -> witness.ask(step, items, true));
     }
 

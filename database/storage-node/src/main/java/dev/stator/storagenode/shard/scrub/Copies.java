@@ -4,9 +4,9 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.scrub.ScrubMessage;
 import dev.stator.protocol.scrub.ScrubMessage.DigestWanted;
-import dev.stator.protocol.scrub.ScrubMessage.HealEnded;
-import dev.stator.protocol.scrub.ScrubMessage.HealWanted;
 import dev.stator.protocol.scrub.ScrubMessage.NoDigest;
+import dev.stator.protocol.scrub.ScrubMessage.RepairEnded;
+import dev.stator.protocol.scrub.ScrubMessage.RepairWanted;
 import dev.stator.replication.GroupId;
 import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.port.ScrubPort;
@@ -85,7 +85,7 @@ final class Copies {
         }
     }
 
-    void onHealWanted(Address leader, HealWanted wanted) {
+    void onHealWanted(Address leader, RepairWanted wanted) {
         copyFor(wanted)
                 .ifPresentOrElse(
                         copy -> copy.onHealWanted(leader, wanted),
@@ -93,7 +93,7 @@ final class Copies {
                                 shard.send(
                                         leader,
                                         new Message.Scrub(
-                                                new HealEnded(
+                                                new RepairEnded(
                                                         wanted.group(), wanted.lsn(), false))));
     }
 

@@ -8,9 +8,9 @@ import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.scrub.ScrubMessage;
 import dev.stator.protocol.scrub.ScrubMessage.DigestFound;
 import dev.stator.protocol.scrub.ScrubMessage.DigestWanted;
-import dev.stator.protocol.scrub.ScrubMessage.HealEnded;
-import dev.stator.protocol.scrub.ScrubMessage.HealWanted;
 import dev.stator.protocol.scrub.ScrubMessage.NoDigest;
+import dev.stator.protocol.scrub.ScrubMessage.RepairEnded;
+import dev.stator.protocol.scrub.ScrubMessage.RepairWanted;
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.protocol.store.StoreWrite;
@@ -60,7 +60,7 @@ final class Copy {
     private boolean isListed;
 
     /** The outcome of the healing, for a leader that asks again. */
-    private @Nullable HealEnded healing;
+    private @Nullable RepairEnded healing;
 
     /** The replica must have taken the scrub's entry last. */
     Copy(ShardContext shard, ScrubPort port, Repairs repairs, HostedReplica replica) {
@@ -156,7 +156,7 @@ final class Copy {
                         });
     }
 
-    void onHealWanted(Address leader, HealWanted wanted) {
+    void onHealWanted(Address leader, RepairWanted wanted) {
         askedNanos = shard.nowNanos();
         if (healing != null) {
             shard.send(leader, new Message.Scrub(healing));
@@ -165,13 +165,13 @@ final class Copy {
             heal(
                     wanted,
                     isHealed -> {
-                        healing = new HealEnded(replica.id(), lsn, isHealed);
+                        healing = new RepairEnded(replica.id(), lsn, isHealed);
                         answer(leader, healing);
                     });
         }
     }
 
-    private void heal(HealWanted wanted, Consumer<Boolean> then) {
+    private void heal(RepairWanted wanted, Consumer<Boolean> then) {
         NavigableMap<Bytes, StoreWrite> rows = new TreeMap<>();
         wanted.keys().forEach(key -> rows.put(key, new StoreWrite.Delete(key.unsafeArray())));
         if (view == null || position.appliedLsn() != lsn || rows.isEmpty()) {

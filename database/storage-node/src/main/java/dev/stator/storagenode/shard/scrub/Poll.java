@@ -54,8 +54,9 @@ final class Poll {
                             question instanceof ScrubMessage.DigestWanted wanted
                                     && wanted.ofEachRow() == found.ofEachRow();
                     case ScrubMessage.NoDigest _ -> question instanceof ScrubMessage.DigestWanted;
-                    case ScrubMessage.HealEnded _ -> question instanceof ScrubMessage.HealWanted;
-                    case ScrubMessage.DigestWanted _, ScrubMessage.HealWanted _ -> false;
+                    case ScrubMessage.RepairEnded _ ->
+                            question instanceof ScrubMessage.RepairWanted;
+                    case ScrubMessage.DigestWanted _, ScrubMessage.RepairWanted _ -> false;
                 };
         if (fits
                 && answer.group().equals(question.group())

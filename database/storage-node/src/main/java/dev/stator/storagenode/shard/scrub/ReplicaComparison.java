@@ -7,9 +7,9 @@ import dev.stator.protocol.scrub.ScrubMessage;
 import dev.stator.protocol.scrub.ScrubMessage.Digest;
 import dev.stator.protocol.scrub.ScrubMessage.DigestFound;
 import dev.stator.protocol.scrub.ScrubMessage.DigestWanted;
-import dev.stator.protocol.scrub.ScrubMessage.HealEnded;
-import dev.stator.protocol.scrub.ScrubMessage.HealWanted;
 import dev.stator.protocol.scrub.ScrubMessage.NoDigest;
+import dev.stator.protocol.scrub.ScrubMessage.RepairEnded;
+import dev.stator.protocol.scrub.ScrubMessage.RepairWanted;
 import dev.stator.protocol.scrub.ScrubPass;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.replication.Invariants;
@@ -96,7 +96,7 @@ final class ReplicaComparison {
                         .distinct()
                         .filter(node -> !lagging.contains(node))
                         .filter(node ->
-                                isSelf(node) || shard.leases().hears(node, shard.nowNanos()))
+                                isSelf(node) || shard.leases().isReachable(node, shard.nowNanos()))
                         .toList();
         askForDigests(asked, archive.recheckedTo().isPresent());
     }
@@ -270,14 +270,14 @@ final class ReplicaComparison {
         if (attempt > ATTEMPTS_MAX) {
             unhealable.add(wrong);
         } else if (!isSelf(wrong)) {
-            HealWanted wanted = healing(wrong, differences);
+            RepairWanted wanted = healing(wrong, differences);
             ask(
                     List.of(wrong),
                     wanted,
                     HEAL_LEASES,
                     over -> {
-                        if (over.answers().get(wrong) instanceof HealEnded ended
-                                && ended.isHealed()) {
+                        if (over.answers().get(wrong) instanceof RepairEnded ended
+                                && ended.isRepaired()) {
                             progress.find(
                                     Kind.WRONG, Optional.of(wrong), wanted.keys().size(), first);
                         } else {
@@ -297,7 +297,7 @@ final class ReplicaComparison {
      * Returns the order for one range, which begins at the first difference. It ends before a key
      * at which the source is not among the agreeing copies, and before keys of other groups.
      */
-    private HealWanted healing(NodeId wrong, List<Difference> differences) {
+    private RepairWanted healing(NodeId wrong, List<Difference> differences) {
         Difference first = differences.getFirst();
         NodeId source = first.agreeing().getFirst();
         List<StoreRange> own =
@@ -321,6 +321,6 @@ final class ReplicaComparison {
                     each.agreeing());
         }
         List<Bytes> keys = healed.stream().map(Difference::key).toList();
-        return new HealWanted(replica.id(), step.lsn(), source, keys);
+        return new RepairWanted(replica.id(), step.lsn(), source, keys);
     }
 }

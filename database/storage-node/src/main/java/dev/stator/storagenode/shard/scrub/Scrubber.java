@@ -111,8 +111,10 @@ public final class Scrubber {
         switch (message) {
             case ScrubMessage.DigestWanted asked ->
                     copies.onDigestWanted(replicas.get(message.group()), from, asked);
-            case ScrubMessage.HealWanted asked -> copies.onHealWanted(from, asked);
-            case ScrubMessage.DigestFound _, ScrubMessage.NoDigest _, ScrubMessage.HealEnded _ -> {
+            case ScrubMessage.RepairWanted asked -> copies.onHealWanted(from, asked);
+            case ScrubMessage.DigestFound _,
+                    ScrubMessage.NoDigest _,
+                    ScrubMessage.RepairEnded _ -> {
                 if (stepping != null) {
                     stepping.onAnswer(from.node(), message);
                 }
@@ -262,7 +264,7 @@ public final class Scrubber {
             return begun;
         }
         ScrubPass pass = begun.running().orElseThrow();
-        return begun.with(pass.covering(pass.coverage().with(ScrubPass.Archive.COMPARED)));
+        return begun.with(pass.covering(pass.coverage().with(ScrubPass.ArchiveCoverage.COMPARED)));
     }
 
     private Optional<LedPass> lead(HostedReplica replica, ScrubState state) {
@@ -273,7 +275,7 @@ public final class Scrubber {
 
     /** Takes an operator's order for the groups that this shard leads. The operator repeats it. */
     public void take(ScrubOrder order) {
-        for (ScrubOrder.Pass pass : order.passes()) {
+        for (ScrubOrder.PassRequest pass : order.passes()) {
             HostedReplica replica = replicas.get(pass.group());
             if (replica != null && serves(replica) && isOn()) {
                 wanted.merge(pass.group(), pass.after(), Math::max);

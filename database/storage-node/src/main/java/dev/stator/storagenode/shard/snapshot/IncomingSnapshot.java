@@ -3,9 +3,9 @@ package dev.stator.storagenode.shard.snapshot;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.SnapshotMessage;
+import dev.stator.protocol.messages.SnapshotMessage.ChunkAcknowledged;
 import dev.stator.protocol.messages.SnapshotMessage.SnapshotChunk;
 import dev.stator.protocol.messages.SnapshotMessage.SnapshotOffer;
-import dev.stator.protocol.messages.SnapshotMessage.SnapshotTaken;
 import dev.stator.protocol.messages.SnapshotMessage.SnapshotWanted;
 import dev.stator.protocol.messages.SnapshotMessage.Span;
 import dev.stator.protocol.partitions.SnapshotCursor;
@@ -126,7 +126,7 @@ final class IncomingSnapshot {
         }
         of.heardAtNanos = shard.nowNanos();
         if (chunk.index() < of.written) {
-            send(from, new SnapshotTaken(replica.id(), of.id, chunk.index()));
+            send(from, new ChunkAcknowledged(replica.id(), of.id, chunk.index()));
         } else if (chunk.index() >= of.begun
                 && chunk.index() - of.written < SnapshotTransfer.WINDOW
                 && !of.waiting.containsKey(chunk.index())
@@ -234,7 +234,7 @@ final class IncomingSnapshot {
                 return;
             }
         }
-        send(of.sender, new SnapshotTaken(replica.id(), of.id, chunk.index()));
+        send(of.sender, new ChunkAcknowledged(replica.id(), of.id, chunk.index()));
         advance();
     }
 

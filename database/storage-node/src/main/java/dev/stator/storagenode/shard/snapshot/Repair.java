@@ -158,7 +158,7 @@ final class Repair {
                         .filter(member -> member.role() != Member.Role.LOG)
                         .map(Member::node)
                         .filter(node -> !node.equals(shard.address().node()))
-                        .filter(node -> shard.leases().hears(node, shard.nowNanos()))
+                        .filter(node -> shard.leases().isReachable(node, shard.nowNanos()))
                         .toList();
         Deque<StoreRange> damaged = new ArrayDeque<>();
         for (StoreRange own : StoreKey.allOf(replica.partition().descriptor())) {

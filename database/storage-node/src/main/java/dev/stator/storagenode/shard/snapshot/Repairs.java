@@ -224,7 +224,7 @@ public final class Repairs {
     }
 
     private static boolean holds(HostedReplica replica, StorePosition at, RowsWanted wanted) {
-        return !at.isVoid()
+        return !at.isNoStore()
                 && StoreKey.allOf(replica.descriptorAt(at.state())).stream()
                         .anyMatch(own -> own.contains(wanted.range()));
     }

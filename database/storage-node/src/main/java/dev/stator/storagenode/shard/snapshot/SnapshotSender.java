@@ -65,7 +65,7 @@ public final class SnapshotSender {
         return (replica.group().logSizeBytes() >= shard.limits().catchUpBytes()
                         || !shard.logs().hasRoom())
                 && shard.leases()
-                        .canSpare(follower, replica.group().configuration(), shard.nowNanos());
+                        .isDispensable(follower, replica.group().configuration(), shard.nowNanos());
     }
 
     /** Takes a receiver's answer. */

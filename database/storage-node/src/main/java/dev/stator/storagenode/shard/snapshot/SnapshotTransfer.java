@@ -99,7 +99,7 @@ final class SnapshotTransfer {
         }
         if (!maySend() || message instanceof SnapshotMessage.SnapshotRefused) {
             end();
-        } else if (message instanceof SnapshotMessage.SnapshotTaken taken) {
+        } else if (message instanceof SnapshotMessage.ChunkAcknowledged taken) {
             onTaken(taken.index());
         } else if (message instanceof SnapshotMessage.SnapshotWanted wanted
                 && source == null
@@ -200,7 +200,7 @@ final class SnapshotTransfer {
 
     private void onRows(SnapshotSource from, SnapshotSource.Piece piece) {
         if (pace.isBusy(shard.nowNanos())
-                && shard.port().featureLevel() >= FeatureLevel.SHARED_PACE) {
+                && shard.port().featureLevel() >= FeatureLevel.SHARED_PACING) {
             send(new SnapshotMessage.SenderBusy(replica.id(), id));
         }
         long bytes = StoreWrite.sizeBytes(piece.writes());

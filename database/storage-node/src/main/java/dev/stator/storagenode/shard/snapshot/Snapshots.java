@@ -34,7 +34,7 @@ public record Snapshots(
             @Nullable HostedReplica replica, Address from, SnapshotMessage message, long nowNanos) {
         if (message instanceof SnapshotMessage.SnapshotWanted
                 || message instanceof SnapshotMessage.SnapshotRefused
-                || message instanceof SnapshotMessage.SnapshotTaken) {
+                || message instanceof SnapshotMessage.ChunkAcknowledged) {
             sender.onMessage(from.node(), message);
         } else if (message instanceof SnapshotMessage.SenderBusy) {
             pace.onBusySender(nowNanos);

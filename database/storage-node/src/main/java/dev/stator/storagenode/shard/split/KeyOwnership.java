@@ -252,7 +252,7 @@ public final class KeyOwnership {
         Invariants.check(
                 host.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),
                 "the position of a replica with items is never voided");
-        port.applyToStore(StorePosition.voiding(group));
+        port.applyToStore(StorePosition.markingNoStore(group));
     }
 
     private static void add(ReplicaDescriptor origin, KeyRange keys, List<StoreRange> ranges) {

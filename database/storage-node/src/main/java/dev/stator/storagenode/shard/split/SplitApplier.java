@@ -124,8 +124,7 @@ public final class SplitApplier {
         host.hostChild(descriptor, entry.lsn());
         HostedReplica child =
                 host.member(split.child())
-                        .filter(found ->
-                                !found.stopped() && found.group().isMadeWholeBy(entry.lsn()))
+                        .filter(found -> !found.stopped() && found.group().isRebuiltBy(entry.lsn()))
                         .orElse(null);
         Invariants.check(
                 host.member(split.child()).filter(found -> found.storage().hasItems()).isEmpty(),

@@ -5,9 +5,9 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveOrders;
-import dev.stator.protocol.format.ArchiveRecord.BaseEnd;
-import dev.stator.protocol.format.ArchiveRecord.BasePage;
-import dev.stator.protocol.format.ArchiveRecord.Version;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyEnd;
+import dev.stator.protocol.format.ArchiveRecord.FullCopyPage;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.PartitionState;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
@@ -52,7 +52,7 @@ final class BaseReading {
     private final ShardContext shard;
     private final SpoolPort port;
     private final HostedReplica replica;
-    private final ArchiveOrders.Base order;
+    private final ArchiveOrders.FullCopyOrder order;
     private final TableId table;
     private final long id;
     private final long lostBytesBefore;
@@ -68,7 +68,10 @@ final class BaseReading {
     private long progressedNanos;
 
     private BaseReading(
-            ShardContext shard, SpoolPort port, HostedReplica replica, ArchiveOrders.Base order) {
+            ShardContext shard,
+            SpoolPort port,
+            HostedReplica replica,
+            ArchiveOrders.FullCopyOrder order) {
         this.shard = shard;
         this.port = port;
         this.replica = replica;
@@ -80,7 +83,10 @@ final class BaseReading {
     }
 
     static BaseReading begin(
-            ShardContext shard, SpoolPort port, HostedReplica replica, ArchiveOrders.Base order) {
+            ShardContext shard,
+            SpoolPort port,
+            HostedReplica replica,
+            ArchiveOrders.FullCopyOrder order) {
         BaseReading reading = new BaseReading(shard, port, replica, order);
         port.viewAfterBatches(reading::opened);
         return reading;
@@ -90,7 +96,7 @@ final class BaseReading {
         view = opened;
         phase = Phase.READY;
         StorePosition position = opened.position(replica.id());
-        if (position.isVoid() || replica.storage().mayBeDamaged()) {
+        if (position.isNoStore() || replica.storage().mayBeDamaged()) {
             giveUp();
             return;
         }
@@ -100,7 +106,7 @@ final class BaseReading {
         validFromMicros = PartitionState.decode(position.state()).maxDeleteMicros();
     }
 
-    ArchiveOrders.Base order() {
+    ArchiveOrders.FullCopyOrder order() {
         return order;
     }
 
@@ -156,15 +162,18 @@ final class BaseReading {
         progressedNanos = shard.nowNanos();
         readBytes += page.bytes;
         if (!page.versions.isEmpty()) {
-            for (Version version : page.versions) {
+            for (ItemVersion version : page.versions) {
                 validFromMicros = Math.max(validFromMicros, version.timestampMicros());
             }
-            port.intake().give(new BasePage(replica.id(), table, lsn, id, pages++, page.versions));
+            port.intake()
+                    .give(new FullCopyPage(replica.id(), table, lsn, id, pages++, page.versions));
             nextKey = StoreRange.after(page.lastKey);
         }
         if (!page.isFull()) {
             port.intake()
-                    .give(new BaseEnd(replica.id(), table, lsn, id, pages, range, validFromMicros));
+                    .give(
+                            new FullCopyEnd(
+                                    replica.id(), table, lsn, id, pages, range, validFromMicros));
             end(Phase.WHOLE);
         }
     }
@@ -190,7 +199,7 @@ final class BaseReading {
     /** Collects the items of one page, and checks them. One thread at a time uses it. */
     private static final class Page implements Collector {
         private final int fullBytes;
-        private final List<Version> versions = new ArrayList<>();
+        private final List<ItemVersion> versions = new ArrayList<>();
         private long bytes;
         private byte[] lastKey = {};
         private @Nullable String malformed;
@@ -205,7 +214,7 @@ final class BaseReading {
             try {
                 long timestampMicros = StoredItem.parse(value).timestampMicros();
                 versions.add(
-                        new Version(
+                        new ItemVersion(
                                 StoreKey.placementKey(key), timestampMicros, Bytes.wrap(value)));
             } catch (MalformedEncodingException e) {
                 malformed = String.valueOf(e.getMessage());

@@ -24,7 +24,7 @@ public final class Bases {
         /**
          * @param isWhole whether the spool was given the base up to its end
          */
-        void ended(ArchiveOrders.Base order, boolean isWhole);
+        void ended(ArchiveOrders.FullCopyOrder order, boolean isWhole);
     }
 
     private final ShardContext shard;
@@ -32,9 +32,9 @@ public final class Bases {
     private final Map<GroupId, HostedReplica> replicas;
 
     /** The orders that have not begun. */
-    private final SequencedSet<ArchiveOrders.Base> waiting = new LinkedHashSet<>();
+    private final SequencedSet<ArchiveOrders.FullCopyOrder> waiting = new LinkedHashSet<>();
 
-    private List<ArchiveOrders.Base> orders = List.of();
+    private List<ArchiveOrders.FullCopyOrder> orders = List.of();
     private Listener listener = (_, _) -> {};
     private @Nullable BaseReading reading;
     private long bytesLeft = BYTES_A_TICK;
@@ -49,7 +49,7 @@ public final class Bases {
     }
 
     /** Takes the present orders. A base that they no longer name is given up. */
-    public void obey(List<ArchiveOrders.Base> present, Listener told) {
+    public void obey(List<ArchiveOrders.FullCopyOrder> present, Listener told) {
         waiting.retainAll(present);
         present.stream().filter(order -> !orders.contains(order)).forEach(waiting::add);
         orders = present;
@@ -86,7 +86,7 @@ public final class Bases {
         }
     }
 
-    private void begin(ArchiveOrders.Base order) {
+    private void begin(ArchiveOrders.FullCopyOrder order) {
         HostedReplica replica = replicas.get(order.group());
         if (replica != null
                 && replica.isUsable()

@@ -1,7 +1,7 @@
 package dev.stator.storagenode.shard.spool;
 
 import dev.stator.model.table.TableId;
-import dev.stator.protocol.format.ArchiveRecord.Mark;
+import dev.stator.protocol.format.ArchiveRecord.Watermark;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.port.SpoolPort;
@@ -18,7 +18,7 @@ public final class Marks {
     /**
      * @param wantedMicros the wall clock less the settle lag, read before the time of the current
      *     event. A clock that is read after a pause may lie beyond the lease.
-     * @param demand see {@link Mark#demand}
+     * @param demand see {@link Watermark#uploadRequest}
      * @param tables none stands for all
      */
     public record Order(long wantedMicros, long demand, List<TableId> tables) {}
@@ -41,7 +41,7 @@ public final class Marks {
      * needs no lag, and the table can be restored up to its deletion.
      */
     public void markLast(HostedReplica replica) {
-        mark(replica, shard.wallClockMicros(), Mark.LAST);
+        mark(replica, shard.wallClockMicros(), Watermark.LAST);
     }
 
     private void mark(HostedReplica replica, long wantedMicros, long demand) {
@@ -54,10 +54,10 @@ public final class Marks {
         OptionalLong settledMicros = partition.settle(wantedMicros);
         if (settledMicros.isPresent()) {
             // An unfinished write or transaction holds the settled time back, and may still follow.
-            boolean mayGoOn = demand == Mark.LAST && settledMicros.getAsLong() < wantedMicros;
+            boolean mayGoOn = demand == Watermark.LAST && settledMicros.getAsLong() < wantedMicros;
             spool.intake()
                     .give(
-                            new Mark(
+                            new Watermark(
                                     replica.id(),
                                     new TableId(tableId),
                                     partition.committedLsn(),

@@ -7,11 +7,11 @@ import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.SealedRow;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.messages.Address;
-import dev.stator.protocol.messages.HealingMessage;
-import dev.stator.protocol.messages.HealingMessage.AskNeed;
-import dev.stator.protocol.messages.HealingMessage.NeedTold;
-import dev.stator.protocol.messages.HealingMessage.RecordsFound;
-import dev.stator.protocol.messages.HealingMessage.RecordsWanted;
+import dev.stator.protocol.messages.StreamRepairMessage;
+import dev.stator.protocol.messages.StreamRepairMessage.AskNeed;
+import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsFound;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsWanted;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
@@ -97,7 +97,7 @@ public final class RecordHealer {
     }
 
     private boolean isInForce() {
-        return shard.port().featureLevel() >= FeatureLevel.HEALED_STREAMS;
+        return shard.port().featureLevel() >= FeatureLevel.STREAM_REPAIRS;
     }
 
     /** Begins a search if the replica has a gap. Call it when a snapshot is installed. */
@@ -139,7 +139,7 @@ public final class RecordHealer {
                 };
         shard.port()
                 .readStore(
-                        StoreKey.catalog(group),
+                        StoreKey.metadata(group),
                         row -> told.accept(row != null && mayHaveStream(row)),
                         _ -> told.accept(true));
     }
@@ -148,7 +148,7 @@ public final class RecordHealer {
         try {
             return !(CommandCodec.decode(SealedRow.open(catalogRow))
                             instanceof Command.TableDefined defined)
-                    || defined.catalog().stream().isPresent();
+                    || defined.metadata().stream().isPresent();
         } catch (MalformedEncodingException e) {
             return true;
         }
@@ -176,7 +176,7 @@ public final class RecordHealer {
     }
 
     private boolean hears(NodeId node) {
-        return shard.leases().hears(node, shard.nowNanos());
+        return shard.leases().isReachable(node, shard.nowNanos());
     }
 
     public boolean isIdle() {
@@ -282,13 +282,14 @@ public final class RecordHealer {
         ready.remove(search.replica().id());
     }
 
-    public void onMessage(Address from, HealingMessage message) {
+    public void onMessage(Address from, StreamRepairMessage message) {
         switch (message) {
             case RecordsWanted wanted -> answer(from, wanted);
             case RecordsFound found -> take(found);
             case AskNeed(long callId, var _, NodeId node) ->
-                    shard.send(from, new NeedTold(callId, needs(node)));
-            case NeedTold told -> throw new IllegalArgumentException("not for a shard: " + told);
+                    shard.send(from, new NeedReported(callId, needs(node)));
+            case NeedReported told ->
+                    throw new IllegalArgumentException("not for a shard: " + told);
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.stator.storagenode.shard.streamrepair;
 
-import dev.stator.protocol.messages.HealingMessage.DatedEntry;
-import dev.stator.protocol.messages.HealingMessage.RecordsFound;
-import dev.stator.protocol.messages.HealingMessage.RecordsWanted;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsFound;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsWanted;
+import dev.stator.protocol.messages.StreamRepairMessage.TimedEntry;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.LogEntry;
 import dev.stator.storagenode.shard.port.ShardPort;
@@ -18,7 +18,7 @@ final class WantedRecords implements ShardPort.LogCollector {
     private final RecordsWanted wanted;
     private final int bytesMax;
     private final long spanMillisMax;
-    private final List<DatedEntry> entries = new ArrayList<>();
+    private final List<TimedEntry> entries = new ArrayList<>();
     private long expiredLsn;
     private long bytes;
     private boolean hasEnded;
@@ -41,7 +41,7 @@ final class WantedRecords implements ShardPort.LogCollector {
         if (isExpired) {
             expiredLsn = entry.lsn();
         } else {
-            entries.add(new DatedEntry(entry, writtenMillis));
+            entries.add(new TimedEntry(entry, writtenMillis));
         }
         bytes += entry.sizeBytes();
         hasEnded = bytes >= bytesMax || entry.lsn() == wanted.toLsn();

@@ -56,11 +56,11 @@ class AwakeReplicasTest {
 
     @Test
     void oneThatWaitsForNothingIsCalledAgainOnlyAfterSomethingHappened() {
-        Replica replica = idleFor(ReplicationGroup.ASLEEP);
+        Replica replica = idleFor(ReplicationGroup.IDLE);
         awake.onTick(1, true);
         awake.onTick(1_000_000, true);
         assertThat(replica.ticks).isEqualTo(1);
-        assertThat(awake.idleNanos(1_000_000)).isEqualTo(ReplicationGroup.ASLEEP);
+        assertThat(awake.idleNanos(1_000_000)).isEqualTo(ReplicationGroup.IDLE);
         awake.add(replica);
         assertThat(awake.idleNanos(1_000_000)).isZero();
         awake.onTick(1_000_001, true);
@@ -86,7 +86,7 @@ class AwakeReplicasTest {
         awake.add(replica);
         awake.onTick(20, true);
         assertThat(awake.idleNanos(20)).isEqualTo(10);
-        replica.idleNanos = ReplicationGroup.ASLEEP;
+        replica.idleNanos = ReplicationGroup.IDLE;
         awake.onTick(30, true);
         awake.onTick(100, true);
         assertThat(replica.ticks).as("the later alarm is void").isEqualTo(3);
@@ -138,7 +138,7 @@ class AwakeReplicasTest {
         awake.onTick(100, true);
         assertThat(last.ticks).as("something has happened to it").isEqualTo(2);
         last.wantsToLead = false;
-        last.idleNanos = ReplicationGroup.ASLEEP;
+        last.idleNanos = ReplicationGroup.IDLE;
         awake.add(last);
         awake.onTick(101, true);
         replicas.forEach(replica -> replica.wantsToLead = false);
@@ -153,7 +153,7 @@ class AwakeReplicasTest {
     void aFewAreCalledAtATimeAndAllInTurn() {
         List<Replica> replicas = new ArrayList<>();
         for (int i = 0; i < 2 * AwakeReplicas.TICKED_MAX + 1; i++) {
-            replicas.add(idleFor(i % 2 == 0 ? 0 : ReplicationGroup.ASLEEP));
+            replicas.add(idleFor(i % 2 == 0 ? 0 : ReplicationGroup.IDLE));
         }
         awake.onTick(1, true);
         assertThat(replicas.stream().mapToInt(replica -> replica.ticks).sum())
@@ -171,7 +171,7 @@ class AwakeReplicasTest {
         awake.onTick(1, false);
         awake.onTick(2, false);
         assertThat(replica.ticks).isEqualTo(1);
-        assertThat(awake.idleNanos(2)).isEqualTo(ReplicationGroup.ASLEEP);
+        assertThat(awake.idleNanos(2)).isEqualTo(ReplicationGroup.IDLE);
         awake.onTick(3, true);
         assertThat(campaigning).containsExactly(replica);
     }
@@ -191,11 +191,11 @@ class AwakeReplicasTest {
         NavigableMap<GroupId, Replica> all = new TreeMap<>();
         for (int i = 0; i < 4 * AwakeReplicas.TICKED_MAX; i++) {
             Replica replica = new Replica();
-            replica.idleNanos = ReplicationGroup.ASLEEP;
+            replica.idleNanos = ReplicationGroup.IDLE;
             all.put(new GroupId(i), replica);
         }
         awake.addAll(all);
-        Replica busy = idleFor(ReplicationGroup.ASLEEP);
+        Replica busy = idleFor(ReplicationGroup.IDLE);
         awake.sweep(true);
         awake.onTick(1, true);
         assertThat(busy.ticks).isOne();

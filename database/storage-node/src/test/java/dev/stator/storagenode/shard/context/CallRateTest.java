@@ -2,7 +2,7 @@ package dev.stator.storagenode.shard.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import org.junit.jupiter.api.Test;
 
 class CallRateTest {
@@ -12,8 +12,8 @@ class CallRateTest {
 
     private void calls(int count) {
         for (int i = 0; i < count; i++) {
-            rate.count(new Waiter(1, 5_000));
-            rate.count(new Waiter(Waiter.JOBS, 5_000));
+            rate.count(new Tenant(1, 5_000));
+            rate.count(new Tenant(Tenant.JOBS, 5_000));
         }
     }
 

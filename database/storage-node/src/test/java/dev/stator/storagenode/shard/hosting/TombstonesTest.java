@@ -91,7 +91,7 @@ class TombstonesTest extends ShardFixture {
 
     @Test
     void whatHasEndedIsRefusedAfterARestartAndOutlastsItsSegment() {
-        var left = Optional.of(new ReplicaRecord.Left(new Ballot(3, B), 4));
+        var left = Optional.of(new ReplicaRecord.Removal(new Ballot(3, B), 4));
         recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), left));
         recover(ReplicaRecord.Ended.key(3), ENDED);
         recover(GROUP, FORGOTTEN);
@@ -109,7 +109,7 @@ class TombstonesTest extends ShardFixture {
 
     @Test
     void aReplicaThatHasMovedAwayIsRememberedUntilItsGroupEnds() {
-        var left = Optional.of(new ReplicaRecord.Left(new Ballot(3, B), 4));
+        var left = Optional.of(new ReplicaRecord.Removal(new Ballot(3, B), 4));
         recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), left));
         shard.start(Map.of(), 0);
 
@@ -238,7 +238,7 @@ class TombstonesTest extends ShardFixture {
         recover(
                 GROUP,
                 new ReplicaRecord.Dropped(
-                        replica(A, B, C), Optional.of(ReplicaRecord.Left.NOTHING)));
+                        replica(A, B, C), Optional.of(ReplicaRecord.Removal.NOTHING)));
         recover(
                 GROUP,
                 new ReplicaRecord.Hosted(
@@ -273,7 +273,7 @@ class TombstonesTest extends ShardFixture {
     /** Its leader knows it as a first member, and so never invites it to join. */
     @Test
     void aChildWhoseLogWasLostJoinsAgainAfterARestart() {
-        var nothing = Optional.of(ReplicaRecord.Left.NOTHING);
+        var nothing = Optional.of(ReplicaRecord.Removal.NOTHING);
         shard.logged().logsLostUpTo(GROUP);
         recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), nothing));
         shard.start(Map.of(), 0);
@@ -310,7 +310,7 @@ class TombstonesTest extends ShardFixture {
 
     @Test
     void aFirstMemberWhoseLogWasLostJoinsAgainAfterARestart() {
-        var nothing = Optional.of(ReplicaRecord.Left.NOTHING);
+        var nothing = Optional.of(ReplicaRecord.Removal.NOTHING);
         recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), nothing));
         hostOnNewDisk(FeatureLevel.REJOINING_MEMBERS);
 
@@ -319,7 +319,7 @@ class TombstonesTest extends ShardFixture {
 
     @Test
     void aFirstMemberThatHasLeftTheNewDiskStaysAway() {
-        var left = Optional.of(new ReplicaRecord.Left(new Ballot(3, B), 4));
+        var left = Optional.of(new ReplicaRecord.Removal(new Ballot(3, B), 4));
         recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), left));
         hostOnNewDisk(FeatureLevel.REJOINING_MEMBERS);
 

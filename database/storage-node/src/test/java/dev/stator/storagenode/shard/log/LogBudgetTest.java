@@ -2,8 +2,8 @@ package dev.stator.storagenode.shard.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.replication.KeptLog;
 import dev.stator.replication.Limits;
+import dev.stator.replication.RetainedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,8 +34,8 @@ class LogBudgetTest {
         }
 
         @Override
-        public KeptLog keptLog() {
-            return new KeptLog(neededBytes, neededBytes);
+        public RetainedLog keptLog() {
+            return new RetainedLog(neededBytes, neededBytes);
         }
 
         @Override

@@ -2,10 +2,10 @@ package dev.stator.storagenode.shard.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.replication.BacklogRange;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
-import dev.stator.replication.Stretch;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class BacklogReadingTest {
     private static List<LogEntry> run(
             long afterLsn, int entriesMax, List<LogEntry> backlog, List<LogEntry> streams) {
         BacklogReading reading =
-                new BacklogReading(new Stretch(afterLsn, 100, entriesMax * ENTRY_BYTES));
+                new BacklogReading(new BacklogRange(afterLsn, 100, entriesMax * ENTRY_BYTES));
         offer(backlog, reading.ofBacklog());
         offer(streams, reading.ofStreams());
         return reading.run();

@@ -8,11 +8,11 @@ import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.EncodedCommand;
 import dev.stator.protocol.messages.Message;
+import dev.stator.replication.BacklogRange;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
-import dev.stator.replication.Stretch;
 import dev.stator.storagenode.shard.FollowerFixture;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.ArrayList;
@@ -154,7 +154,7 @@ class BacklogsTest extends FollowerFixture {
         backlogs()
                 .read(
                         new Backlogs.Reader(group, C, TableId.NONE),
-                        new Stretch(afterLsn, 3, 1 << 20),
+                        new BacklogRange(afterLsn, 3, 1 << 20),
                         runs::add);
     }
 

@@ -7,7 +7,7 @@ import dev.stator.model.key.ItemCollection;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.admission.PartitionBuckets.Verdict;
-import dev.stator.protocol.capacity.Charge;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.messages.SplitMessage;
 import dev.stator.storagenode.shard.ShardFixture;
@@ -31,7 +31,7 @@ class HotKeysTest {
     }
 
     private static ReplicaCaps.Examined call(PartitionRequest<?> request, PlacementKey key) {
-        return new ReplicaCaps.Examined(request, key, Charge.FREE, Verdict.THROTTLE, true);
+        return new ReplicaCaps.Examined(request, key, ConsumedUnits.FREE, Verdict.THROTTLE, true);
     }
 
     private static ReplicaCaps.Examined get(PlacementKey key) {

@@ -52,7 +52,7 @@ class IndexMaintenanceTest extends ServingFixture {
 
     private List<LogEntry> askForLog(long afterLsn) {
         deliver(B, new IndexMessage.AskLog(1, GROUP, new TableId(2), afterLsn, 100));
-        return sent(IndexMessage.LogTold.class).getLast().entries();
+        return sent(IndexMessage.LogEntries.class).getLast().entries();
     }
 
     @Test

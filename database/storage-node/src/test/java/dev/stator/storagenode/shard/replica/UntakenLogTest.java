@@ -105,8 +105,8 @@ class UntakenLogTest extends FollowerFixture {
         }
         return effects.sent.stream()
                 .map(Envelope::message)
-                .filter(IndexMessage.LogTold.class::isInstance)
-                .map(told -> ((IndexMessage.LogTold) told).entries())
+                .filter(IndexMessage.LogEntries.class::isInstance)
+                .map(told -> ((IndexMessage.LogEntries) told).entries())
                 .toList();
     }
 
@@ -125,7 +125,7 @@ class UntakenLogTest extends FollowerFixture {
         pass(UntakenLog.HOLD_NANOS / 10);
         assertThat(baseLsn()).isEqualTo(2);
 
-        commit(new Command.RecordsTrimmed(3, record.payload().length));
+        commit(new Command.RecordsTruncated(3, record.payload().length));
 
         assertThat(effects.batches.getLast().writes()).isEmpty();
         assertThat(baseLsn()).isEqualTo(4);
@@ -200,7 +200,7 @@ class UntakenLogTest extends FollowerFixture {
         }
 
         assertThat(effects.sent)
-                .filteredOn(sent -> sent.message() instanceof IndexMessage.LogTold)
+                .filteredOn(sent -> sent.message() instanceof IndexMessage.LogEntries)
                 .hasSize(readers);
     }
 

@@ -25,7 +25,7 @@ import dev.stator.protocol.items.PartitionResponse.Got;
 import dev.stator.protocol.items.PartitionResponse.Indeterminate;
 import dev.stator.protocol.items.PartitionResponse.Refused;
 import dev.stator.protocol.items.PartitionResponse.Written;
-import dev.stator.protocol.items.Waiter;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
  */
 class WriteCallsTest extends ServingFixture {
     private static final long MILLI = 1_000_000;
-    private static final Waiter CLIENT = new Waiter(1, 100);
+    private static final Tenant CLIENT = new Tenant(1, 100);
     private static final PartitionResponse TOO_LATE =
             new PartitionResponse.Unavailable("the request waited until its deadline");
     private static final PartitionResponse FAILED = new ConditionFailed(Optional.empty(), 0);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.MetadataMessage.CommittedSplit;
 import dev.stator.protocol.messages.MetadataMessage.ContentsCounted;
 import dev.stator.protocol.messages.MetadataMessage.GroupContents;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
-import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
 import dev.stator.protocol.tables.Contents;
@@ -151,7 +151,7 @@ class ReportSenderTest implements ReportSender.Source {
     }
 
     @Override
-    public Optional<MadeSplit> lastSplit(GroupId group) {
+    public Optional<CommittedSplit> lastSplit(GroupId group) {
         return Optional.empty();
     }
 

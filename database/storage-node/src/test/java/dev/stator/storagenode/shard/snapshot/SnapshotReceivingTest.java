@@ -15,9 +15,9 @@ import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.MessageCodec;
 import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.SnapshotMessage;
+import dev.stator.protocol.messages.SnapshotMessage.ChunkAcknowledged;
 import dev.stator.protocol.messages.SnapshotMessage.SnapshotChunk;
 import dev.stator.protocol.messages.SnapshotMessage.SnapshotOffer;
-import dev.stator.protocol.messages.SnapshotMessage.SnapshotTaken;
 import dev.stator.protocol.messages.SnapshotMessage.SnapshotWanted;
 import dev.stator.protocol.partitions.GroupRanges;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
@@ -81,7 +81,7 @@ class SnapshotReceivingTest extends ShardFixture {
     }
 
     private List<Integer> taken() {
-        return sent(SnapshotTaken.class).stream().map(SnapshotTaken::index).toList();
+        return sent(ChunkAcknowledged.class).stream().map(ChunkAcknowledged::index).toList();
     }
 
     /** What the shard says that it has. */
@@ -139,7 +139,7 @@ class SnapshotReceivingTest extends ShardFixture {
         receive(1);
         effects.batches.clear();
         List<StoreWrite> rows =
-                List.of(new StoreWrite.Put(StoreKey.catalog(GroupId.SYSTEM), VALUE));
+                List.of(new StoreWrite.Put(StoreKey.metadata(GroupId.SYSTEM), VALUE));
         SnapshotChunk foreign =
                 new SnapshotChunk(GROUP, 1, 1, LSN, STATE, rows, false)
                         .spanning(cursor(1), cursor(2).key(), List.of());
@@ -266,7 +266,7 @@ class SnapshotReceivingTest extends ShardFixture {
     private void startWithAPart() {
         ReplicaRecord tombstone =
                 new ReplicaRecord.Dropped(
-                        replica(A, B, C), Optional.of(ReplicaRecord.Left.NOTHING));
+                        replica(A, B, C), Optional.of(ReplicaRecord.Removal.NOTHING));
         shard.logged().recover(GROUP, ReplicaRecordCodec.encode(tombstone));
         shard.start(Map.of(GROUP.value(), cursor(2).asPosition()), 0);
     }
@@ -478,7 +478,7 @@ class SnapshotReceivingTest extends ShardFixture {
         ownership().remove(new ReplicaDescriptor(OTHER_GROUP, 1, KeyRange.ALL, List.of()));
         deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
 
-        assertThat(effects.batches.getFirst().state()).isEqualTo(StorePosition.VOID.state());
+        assertThat(effects.batches.getFirst().state()).isEqualTo(StorePosition.NO_STORE.state());
         assertThat(offer(1)).contains(SnapshotCursor.START);
     }
 
@@ -500,6 +500,6 @@ class SnapshotReceivingTest extends ShardFixture {
         deliver(B, new SnapshotChunk(GROUP, 1, 0, LSN, STATE, List.of(), true));
         effects.flushes.removeLast().run();
 
-        assertThat(effects.batches.getLast().state()).isEqualTo(StorePosition.VOID.state());
+        assertThat(effects.batches.getLast().state()).isEqualTo(StorePosition.NO_STORE.state());
     }
 }

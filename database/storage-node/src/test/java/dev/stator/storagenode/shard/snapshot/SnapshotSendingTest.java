@@ -89,14 +89,14 @@ class SnapshotSendingTest extends ShardFixture {
         }
         SnapshotMessage.SnapshotChunk last = lastChunk();
         assertThat(last.last()).isTrue();
-        deliver(C, new SnapshotMessage.SnapshotTaken(GROUP, last.snapshotId(), last.index()));
+        deliver(C, new SnapshotMessage.ChunkAcknowledged(GROUP, last.snapshotId(), last.index()));
         assertThat(view.open).isFalse();
 
         deliver(C, new Message.Replication(GROUP, new GroupMessage.Accepted(led, 1, 1, 1, 0)));
         deliver(
                 C,
                 new Message.Replication(
-                        GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
+                        GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NO_LOG, 0)));
         acceptOffers();
         assertThat(effects.views).hasSize(2);
     }
@@ -123,7 +123,7 @@ class SnapshotSendingTest extends ShardFixture {
         }
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
-        var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NOWHERE, 0);
+        var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NO_LOG, 0);
         deliver(C, new Message.Replication(GROUP, behind));
         SnapshotMessage offer =
                 effects.sent.stream()
@@ -163,12 +163,15 @@ class SnapshotSendingTest extends ShardFixture {
         SnapshotMessage.SnapshotChunk chunk = nextChunk(view);
         while (!chunk.last()) {
             chunk.writes().forEach(write -> keys.add(write.key()));
-            deliver(C, new SnapshotMessage.SnapshotTaken(GROUP, chunk.snapshotId(), chunk.index()));
+            deliver(
+                    C,
+                    new SnapshotMessage.ChunkAcknowledged(
+                            GROUP, chunk.snapshotId(), chunk.index()));
             chunk = nextChunk(view);
             int reads = view.reads;
             deliver(
                     C,
-                    new SnapshotMessage.SnapshotTaken(
+                    new SnapshotMessage.ChunkAcknowledged(
                             GROUP, chunk.snapshotId(), chunk.index() - 1));
             assertThat(view.reads).as("read for a piece that was taken before").isEqualTo(reads);
         }
@@ -238,7 +241,7 @@ class SnapshotSendingTest extends ShardFixture {
         deliver(
                 C,
                 new Message.Replication(
-                        GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
+                        GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NO_LOG, 0)));
         return sent(SnapshotMessage.SnapshotOffer.class).getFirst().snapshotId();
     }
 
@@ -270,8 +273,9 @@ class SnapshotSendingTest extends ShardFixture {
     void onlyWhatIsTakenOfThisSnapshotLeavesTheWindow() {
         long id = begin();
 
-        assertThat(chunksAfter(new SnapshotMessage.SnapshotTaken(GROUP, id - 1, 3), 0)).isEmpty();
-        assertThat(chunksAfter(new SnapshotMessage.SnapshotTaken(GROUP, id, 0), 0)).hasSize(1);
+        assertThat(chunksAfter(new SnapshotMessage.ChunkAcknowledged(GROUP, id - 1, 3), 0))
+                .isEmpty();
+        assertThat(chunksAfter(new SnapshotMessage.ChunkAcknowledged(GROUP, id, 0), 0)).hasSize(1);
     }
 
     @Test
@@ -279,7 +283,7 @@ class SnapshotSendingTest extends ShardFixture {
         long id = begin();
         long lateNanos = Timing.DEFAULT.stallNanos();
 
-        chunksAfter(new SnapshotMessage.SnapshotTaken(GROUP, id, 0), lateNanos - 1);
+        chunksAfter(new SnapshotMessage.ChunkAcknowledged(GROUP, id, 0), lateNanos - 1);
         shard.onTick(lateNanos);
 
         assertThat(effects.views.getFirst().open).isTrue();

@@ -18,7 +18,7 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MembershipMessage;
 import dev.stator.protocol.messages.Message;
-import dev.stator.protocol.messages.MetadataMessage.MadeSplit;
+import dev.stator.protocol.messages.MetadataMessage.CommittedSplit;
 import dev.stator.protocol.messages.MetadataMessage.OwnedPartition;
 import dev.stator.protocol.messages.MetadataMessage.PushSplits;
 import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
@@ -122,7 +122,8 @@ class SplitApplierTest extends ShardFixture {
 
     private void beginSnapshot(GroupId group, long id, SplitHistory splits) {
         byte[] state =
-                new PartitionState(LED, 0, PartitionState.Records.NONE, Optional.empty(), splits)
+                new PartitionState(
+                                LED, 0, PartitionState.ChangeRecords.NONE, Optional.empty(), splits)
                         .encode();
         deliver(B, new SnapshotMessage.SnapshotOffer(group, id, 9));
         deliver(
@@ -157,8 +158,8 @@ class SplitApplierTest extends ShardFixture {
     }
 
     /** Of a time in which the shard runs, and leads with the promise of B. */
-    private List<MadeSplit> announced(boolean slicesAreLost) {
-        List<MadeSplit> announced = new ArrayList<>();
+    private List<CommittedSplit> announced(boolean slicesAreLost) {
+        List<CommittedSplit> announced = new ArrayList<>();
         for (long now = 0; now < TimeUnit.SECONDS.toNanos(4); now += ShardContext.TICK_NANOS) {
             shard.onTick(now);
             shard.onLogSynced(effects.records, now);
@@ -184,8 +185,8 @@ class SplitApplierTest extends ShardFixture {
     }
 
     private void follow(GroupMessage said, long now) {
-        if (said instanceof GroupMessage.Inquiry) {
-            answer(new GroupMessage.InquiryAnswer(LED, false), now);
+        if (said instanceof GroupMessage.PreVote) {
+            answer(new GroupMessage.PreVoteAnswer(LED, false), now);
         } else if (said instanceof GroupMessage.Prepare prepare) {
             answer(new GroupMessage.Promise(prepare.ballot(), 3, LED, 0), now);
         } else if (said instanceof GroupMessage.Accept accept) {
@@ -204,7 +205,7 @@ class SplitApplierTest extends ShardFixture {
 
         assertThat(announced(false))
                 .hasSizeGreaterThan(1)
-                .containsOnly(new MadeSplit(GROUP, new OwnedPartition(new TableId(1), child)));
+                .containsOnly(new CommittedSplit(GROUP, new OwnedPartition(new TableId(1), child)));
     }
 
     @Test

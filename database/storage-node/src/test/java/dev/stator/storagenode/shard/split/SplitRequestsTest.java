@@ -14,10 +14,10 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.IndexMessage;
-import dev.stator.protocol.messages.IndexMessage.TakeChanges;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.SnapshotMessage;
-import dev.stator.protocol.messages.SplitMessage.FindingsTold;
+import dev.stator.protocol.messages.SplitMessage.FindingsReported;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.protocol.partitions.SplitFinding;
@@ -60,14 +60,14 @@ class SplitRequestsTest extends ServingFixture {
 
     /** The index answers what it was sent last. */
     private void indexIsAt(FeedPosition position) {
-        TakeChanges asked =
+        ApplyChanges asked =
                 effects.sent.stream()
                         .map(Envelope::message)
-                        .filter(TakeChanges.class::isInstance)
-                        .map(TakeChanges.class::cast)
+                        .filter(ApplyChanges.class::isInstance)
+                        .map(ApplyChanges.class::cast)
                         .toList()
                         .getLast();
-        deliver(B, new IndexMessage.ChangesTaken(asked.callId(), asked.group(), GROUP, position));
+        deliver(B, new IndexMessage.ChangesApplied(asked.callId(), asked.group(), GROUP, position));
         shard.flush(0);
     }
 
@@ -98,7 +98,7 @@ class SplitRequestsTest extends ServingFixture {
 
     @Test
     void noSplitIsMadeWhileAMemberLacksItsItems() {
-        deliver(C, new Message.Replication(GROUP, new GroupMessage.Unfilled(led)));
+        deliver(C, new Message.Replication(GROUP, new GroupMessage.StoreEmpty(led)));
 
         orderSplit();
 
@@ -116,7 +116,7 @@ class SplitRequestsTest extends ServingFixture {
         shard.flush(0);
         assertThat(shard.status(0)).hasSize(2);
 
-        deliver(C, new Message.Replication(GROUP, new GroupMessage.Unfilled(led)));
+        deliver(C, new Message.Replication(GROUP, new GroupMessage.StoreEmpty(led)));
 
         assertThat(effects.sent)
                 .noneMatch(sent -> sent.message() instanceof SnapshotMessage.SnapshotOffer);
@@ -163,7 +163,9 @@ class SplitRequestsTest extends ServingFixture {
 
         shard.onTick(TimeUnit.MINUTES.toNanos(1));
 
-        assertThat(effects.sent.stream().anyMatch(sent -> sent.message() instanceof FindingsTold))
+        assertThat(
+                        effects.sent.stream()
+                                .anyMatch(sent -> sent.message() instanceof FindingsReported))
                 .isEqualTo(level >= FeatureLevel.SPLITS);
     }
 

@@ -12,15 +12,15 @@ import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.protocol.format.ReplicaRecordCodec;
 import dev.stator.protocol.format.SealedRow;
 import dev.stator.protocol.format.SplitHistory;
-import dev.stator.protocol.format.TableCatalog;
+import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
-import dev.stator.protocol.messages.HealingMessage.AskNeed;
-import dev.stator.protocol.messages.HealingMessage.DatedEntry;
-import dev.stator.protocol.messages.HealingMessage.NeedTold;
-import dev.stator.protocol.messages.HealingMessage.RecordsFound;
-import dev.stator.protocol.messages.HealingMessage.RecordsWanted;
 import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.StreamRepairMessage.AskNeed;
+import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsFound;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsWanted;
+import dev.stator.protocol.messages.StreamRepairMessage.TimedEntry;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.protocol.streams.StreamBounds;
@@ -97,7 +97,7 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
     }
 
     @Override
-    public void fill(GroupId group, long afterLsn, List<DatedEntry> entries, long nowMillis) {
+    public void fill(GroupId group, long afterLsn, List<TimedEntry> entries, long nowMillis) {
         gaps = List.of();
     }
 
@@ -111,7 +111,7 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
                         GROUP,
                         ReplicaRecordCodec.encode(
                                 new ReplicaRecord.Hosted(replica(A, B, C), checkpoint)));
-        var records = PartitionState.Records.NONE.withOwnRows();
+        var records = PartitionState.ChangeRecords.NONE.withOwnRows();
         var state = new PartitionState(ballot, 0, records, Optional.empty(), SplitHistory.NONE);
         shard.start(Map.of(GROUP.value(), new StorePosition(12, state.encode())), 0);
         shard.onNodes(
@@ -176,7 +176,7 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
 
     private void answerReads() {
         var definition = TableDefinition.of(SampleTables.wanted("orders").schema());
-        var catalog = new TableCatalog(1, definition, new LinkedHashMap<>(), stream);
+        var catalog = new TableMetadata(1, definition, new LinkedHashMap<>(), stream);
         byte[] row = SealedRow.of(CommandCodec.encode(new Command.TableDefined(catalog)));
         effects.reads.forEach(read -> read.accept(row));
         effects.reads.clear();
@@ -199,7 +199,7 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
             return;
         }
         var entry =
-                new DatedEntry(
+                new TimedEntry(
                         new LogEntry(10, Ballot.NONE, LogEntry.Kind.BALLOT_START, new byte[0]), 0);
         tell(
                 node,
@@ -217,7 +217,7 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
 
     private boolean needs(NodeId node) {
         tell(B, new AskNeed(1, GROUP, node));
-        return effects.sent.getLast().message().equals(new NeedTold(1, true));
+        return effects.sent.getLast().message().equals(new NeedReported(1, true));
     }
 
     @Test
@@ -302,11 +302,11 @@ class RecordHealerTest extends ShardFixture implements HealingPort {
 
     @Test
     void nothingIsFetchedBeforeItsFeatureLevelOrOntoAFullDisk() {
-        effects.featureLevel = FeatureLevel.HEALED_STREAMS - 1;
+        effects.featureLevel = FeatureLevel.STREAM_REPAIRS - 1;
         run(SECOND, B, C, D);
         assertThat(lacks()).isFalse();
         assertThat(needs(D)).isTrue();
-        effects.featureLevel = FeatureLevel.HEALED_STREAMS;
+        effects.featureLevel = FeatureLevel.STREAM_REPAIRS;
         effects.diskIsFull = true;
         run(SECOND, B, C, D);
         assertThat(lacks()).isTrue();

@@ -2,8 +2,8 @@ package dev.stator.storagenode.shard.streamrepair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.protocol.messages.HealingMessage.RecordsFound;
-import dev.stator.protocol.messages.HealingMessage.RecordsWanted;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsFound;
+import dev.stator.protocol.messages.StreamRepairMessage.RecordsWanted;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;

@@ -1,0 +1,227 @@
+package dev.stator.benchmarks.replicated;
+
+import dev.stator.archive.compaction.Archiver;
+import dev.stator.archive.compaction.ArchiverOptions;
+import dev.stator.archive.log.Digests;
+import dev.stator.archive.log.LogObjectName;
+import dev.stator.archive.log.LogObjectWriter;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.archive.objects.CountingObjectStore;
+import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.read.ArchiveReader;
+import dev.stator.archive.read.ArchivedItem;
+import dev.stator.archive.read.ArchivedItems;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.benchmarks.sample.SampleItem;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveAssignment;
+import dev.stator.protocol.archive.ArchiveAssignment.ConfirmedUploads;
+import dev.stator.protocol.archive.ArchiveAssignment.Partition;
+import dev.stator.protocol.archive.ArchiveReport.Uploaded;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
+import dev.stator.protocol.format.StoredItem;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+
+/**
+ * Uploads log objects as spools write them, has an archivist fold, merge and delete them, and reads
+ * the table back. The uploads and the archivist take turns, and only the archivist's time counts.
+ */
+final class CompactedWrites {
+    private static final String CLUSTER = "bench";
+    private static final TableId TABLE = new TableId(1);
+    private static final NodeId NODE = new NodeId(1, 1);
+
+    /** As much as a node gives its archivist at most. */
+    private static final long MEMORY_BYTES = 64 << 20;
+
+    // A spool's blocks have 256 KiB, and its files 8 MiB.
+    private static final int BLOCK_RECORDS = 256;
+    private static final int OBJECT_WRITES = 32 * BLOCK_RECORDS;
+
+    private static final int OBJECTS_PER_TURN = 16;
+
+    /**
+     * @param timesWritten what the archivist has written, as a multiple of the archive's size
+     */
+    record Result(long elapsedNanos, long cpuNanos, double timesWritten) {}
+
+    private final ObjectStore store;
+    private final CountingObjectStore counted;
+    private final WriteLoad load;
+    private final Archiver archiver;
+    private final NavigableMap<PlacementKey, Partition> partitions = new TreeMap<>();
+    private final Map<GroupId, Long> lsns = new HashMap<>();
+    private long objects;
+    private long checksum;
+    private long elapsedNanos;
+    private long cpuNanos;
+
+    CompactedWrites(ObjectStore store, WriteLoad load, int groups) {
+        this.store = store;
+        this.load = load;
+        counted = new CountingObjectStore(store);
+        archiver =
+                new Archiver(
+                        counted,
+                        BlockSeal.PLAIN,
+                        CLUSTER,
+                        ArchiverOptions.of(MEMORY_BYTES).withGraceMicros(0));
+        for (int i = 0; i < groups; i++) {
+            KeyRange range = KeyRange.segment(i, groups);
+            partitions.put(range.from(), new Partition(new GroupId(1_000L + i), range));
+        }
+    }
+
+    /**
+     * @throws IOException also if the archive does not give what was written
+     */
+    Result run(int writes) throws IOException {
+        uploadWatermarks(nowMicros() - 1);
+        for (long first = 0; first < writes; first += OBJECT_WRITES) {
+            write((int) first, (int) Math.min(writes, first + OBJECT_WRITES));
+            if (objects % OBJECTS_PER_TURN == 0) {
+                compact(0);
+            }
+        }
+        long endMicros = nowMicros();
+        uploadWatermarks(endMicros);
+        compact(0);
+        compact(TimeUnit.MINUTES.toNanos(1)); // Ends the pause after a large manifest.
+        ArchivedItems items =
+                new ArchiveReader(new Epoch(store, BlockSeal.PLAIN, CLUSTER, 1), MEMORY_BYTES)
+                        .at(TABLE, KeyRange.ALL, endMicros);
+        long count = 0;
+        long sum = 0;
+        for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            count++;
+            sum += item.key().hash() * item.item().hashCode();
+        }
+        if (count != writes || sum != checksum) {
+            throw new IOException(
+                    "the archive's " + count + " items are not those that were written");
+        }
+        return new Result(
+                elapsedNanos,
+                cpuNanos,
+                (double) counted.writtenBytes() / archiver.status().manifest().storedBytes());
+    }
+
+    /** Uploads a leader's entries, each for a key of its own, and the digests of two followers. */
+    private void write(int first, int end) throws IOException {
+        List<ArchiveRecord> records = new ArrayList<>();
+        Map<GroupId, ArchiveRecord.EntriesDigest> digests = new TreeMap<>();
+        for (int i = first; i < end; i++) {
+            long micros = nowMicros();
+            PlacementKey key = PlacementKey.of(new AttributeValue.S(SampleItem.key(i)));
+            Bytes item =
+                    Bytes.wrap(
+                            StoredItem.of(
+                                            load.item(i % load.itemCount()),
+                                            micros,
+                                            SampleItem.SIZE_BYTES)
+                                    .bytes());
+            GroupId group = Objects.requireNonNull(partitions.floorEntry(key)).getValue().group();
+            records.add(
+                    new ArchiveRecord.Entry(
+                            group,
+                            TABLE,
+                            lsns.merge(group, 1L, Long::sum),
+                            List.of(new ItemVersion(key, micros, item))));
+            digests.merge(
+                    group,
+                    Digests.recordOf(records.getLast()),
+                    (last, next) ->
+                            new ArchiveRecord.EntriesDigest(
+                                    group,
+                                    TABLE,
+                                    next.lsn(),
+                                    last.entries() + 1,
+                                    Digests.join(last.digest(), next.digest())));
+            checksum += key.hash() * item.hashCode();
+        }
+        records.addAll(digests.values());
+        records.addAll(digests.values());
+        upload(records);
+    }
+
+    private void uploadWatermarks(long micros) throws IOException {
+        for (List<Partition> some :
+                partitions.values().stream()
+                        .gather(Gatherers.windowFixed(OBJECT_WRITES))
+                        .toList()) {
+            upload(
+                    some.stream()
+                            .map(each ->
+                                    new ArchiveRecord.Watermark(
+                                            each.group(),
+                                            TABLE,
+                                            lsns.getOrDefault(each.group(), 0L),
+                                            each.range(),
+                                            micros,
+                                            0))
+                            .toList());
+        }
+    }
+
+    private void upload(List<? extends ArchiveRecord> records) throws IOException {
+        LogObjectName name = new LogObjectName(CLUSTER, NODE, 1, ++objects);
+        LogObjectWriter object = new LogObjectWriter(name, BlockSeal.PLAIN);
+        records.stream().gather(Gatherers.windowFixed(BLOCK_RECORDS)).forEach(object::add);
+        var _ = store.create(name.toString(), object.finish());
+    }
+
+    private void compact(long skippedNanos) throws IOException {
+        var table =
+                new ArchiveAssignment.Table(
+                        TABLE, 0, TimeUnit.DAYS.toMillis(1), List.copyOf(partitions.values()));
+        var assignment =
+                new ArchiveAssignment(
+                        new ArchiveAssignment.Claim(1, 1, List.of(1L), true, 0),
+                        List.of(new ConfirmedUploads(NODE, List.of(new Uploaded(1, objects)))),
+                        List.of(table),
+                        List.of(),
+                        List.of(),
+                        0,
+                        FeatureLevel.HIGHEST,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        0,
+                        ArchiveAssignment.NewBackups.NONE);
+        cpuNanos -= ClosedLoop.processCpuNanos();
+        boolean hasMore = true;
+        while (hasMore) {
+            long beganNanos = System.nanoTime();
+            hasMore = archiver.step(assignment, nowMicros(), elapsedNanos + skippedNanos);
+            ArchiveStatus status = archiver.status();
+            elapsedNanos += System.nanoTime() - beganNanos;
+            if (!status.lastError().isEmpty() || !status.findings().isEmpty()) {
+                throw new IOException(
+                        "the archiver fails: " + status.lastError() + status.findings());
+            }
+        }
+        cpuNanos += ClosedLoop.processCpuNanos();
+    }
+
+    private static long nowMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+    }
+}

@@ -1,0 +1,70 @@
+package dev.stator.benchmarks.replicated;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Contenders take turns, round by round, each in a fresh directory that is removed afterwards: a
+ * disk or machine whose speed drifts hurts the ratios of a round little.
+ *
+ * @param directory where they write: on the disk that is meant
+ */
+record StorageComparison(
+        List<ContenderKind> kinds, WriteLoad load, Path directory, long warmUpMillis, long millis) {
+    StorageComparison {
+        kinds = List.copyOf(kinds);
+    }
+
+    /** Slices of all rounds, by contender. */
+    SequencedMap<ContenderKind, List<RoundResult>> run(
+            int rounds, BiConsumer<ContenderKind, RoundResult> progress)
+            throws IOException, InterruptedException {
+        SequencedMap<ContenderKind, List<RoundResult>> results = new LinkedHashMap<>();
+        for (int round = 0; round < rounds; round++) {
+            for (ContenderKind kind : kinds) {
+                RoundResult result = runRound(kind);
+                results.computeIfAbsent(kind, absent -> new ArrayList<>()).add(result);
+                progress.accept(kind, result);
+            }
+        }
+        return results;
+    }
+
+    private RoundResult runRound(ContenderKind kind) throws IOException, InterruptedException {
+        Path own = Files.createTempDirectory(directory, "bench-storage-");
+        try {
+            ClosedLoop loop = new ClosedLoop(load);
+            try (Contender contender = open(kind, own, loop)) {
+                return loop.run(contender, warmUpMillis, millis);
+            }
+        } finally {
+            delete(own);
+        }
+    }
+
+    private Contender open(ContenderKind kind, Path own, Contender.Outcomes outcomes)
+            throws IOException, InterruptedException {
+        return switch (kind.type()) {
+            case BARE -> new BareWrites(own, load, outcomes);
+            case STATOR -> new StorageNodes(own, kind.groups(), load, outcomes);
+            case RATIS -> new RatisServers(own, kind.groups(), load, outcomes);
+        };
+    }
+
+    static void delete(Path directory) throws IOException {
+        List<Path> all;
+        try (Stream<Path> paths = Files.walk(directory)) {
+            all = paths.sorted((left, right) -> right.compareTo(left)).toList();
+        }
+        for (Path path : all) {
+            Files.delete(path);
+        }
+    }
+}

@@ -1,0 +1,364 @@
+package dev.stator.archive.compaction;
+
+import dev.stator.archive.manifest.ArchivedLog;
+import dev.stator.archive.manifest.Span;
+import dev.stator.archive.sortedrun.Rank;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link ArchivedLog} as the archivist changes it. It is in one of three states:
+ *
+ * <ul>
+ *   <li><i>New</i>: it has no span. It gets one from a base, from its parent at the split, or when
+ *       it turns out to have the log from the first entry on.
+ *   <li><i>Spanning</i>: marks prolong its span as far as the entries are consecutive. A base
+ *       beyond a hole ends the span and begins another.
+ *   <li><i>Broken</i>: versions were wrong or lost. Only a base above all of them gives it a span.
+ * </ul>
+ *
+ * Every entry goes into the layers once, whether or not it follows the one before. The chain only
+ * notes which entries those are.
+ */
+final class DraftLog {
+    private static final int RANGES_MAX = 16;
+    private static final int WATERMARKS_MAX = 8;
+    private static final int FULL_COPIES_MAX = 3;
+
+    /** What is kept of a mark for its demand. */
+    record RequestedWatermark(long lsn, KeyRange range, long uploadRequest) {}
+
+    /** A {@link ArchivedLog.Watermark} that an idle group's next mark changes in place. */
+    private static final class MutableWatermark {
+        final long lsn;
+        long micros;
+
+        MutableWatermark(ArchivedLog.Watermark watermark) {
+            lsn = watermark.lsn();
+            micros = watermark.closedMicros();
+        }
+    }
+
+    private final GroupId group;
+    private final GroupClock clock = new GroupClock();
+
+    /** Its end is not kept up: see {@link #span}. */
+    private @Nullable Span span;
+
+    private long reachedLsn;
+    private long exactFromLsn;
+    private long floorMin;
+
+    /** The last LSN of each stretch beyond a hole, by its first. */
+    private final NavigableMap<Long, Long> ahead = new TreeMap<>();
+
+    /** Both the LSNs and the settled times rise. */
+    private final List<MutableWatermark> watermarks = new ArrayList<>();
+
+    private final NavigableMap<Long, ArchivedLog.Split> splits = new TreeMap<>();
+    private final List<ArchivedLog.PartialFullCopy> fullCopies = new ArrayList<>();
+
+    /**
+     * The marks with the latest demands: one that the chain has reached, and one that it may not
+     * have. No manifest has them, since each tenure makes new demands.
+     */
+    private @Nullable RequestedWatermark requestReached;
+
+    private @Nullable RequestedWatermark requested;
+
+    private long waitsAtLsn = -1;
+    private long waitsSinceMicros;
+    private long notedHoleLsn = -1;
+
+    DraftLog(GroupId group) {
+        this.group = group;
+    }
+
+    DraftLog(ArchivedLog log) {
+        this(log.group());
+        span = log.span();
+        reachedLsn = log.reachedLsn();
+        exactFromLsn = log.exactFromLsn();
+        floorMin = log.floorMin();
+        log.ahead().forEach(range -> ahead.put(range.firstLsn(), range.lastLsn()));
+        log.watermarks().forEach(watermark -> watermarks.add(new MutableWatermark(watermark)));
+        log.splits().forEach(this::add);
+        fullCopies.addAll(log.fullCopies());
+    }
+
+    ArchivedLog toArchivedLog() {
+        List<ArchivedLog.LsnRange> ranges = new ArrayList<>();
+        ahead.forEach((first, last) -> ranges.add(new ArchivedLog.LsnRange(first, last)));
+        return new ArchivedLog(
+                group,
+                span(),
+                reachedLsn,
+                exactFromLsn,
+                floorMin,
+                ranges,
+                watermarks.stream()
+                        .map(watermark ->
+                                new ArchivedLog.Watermark(watermark.lsn, watermark.micros))
+                        .toList(),
+                List.copyOf(splits.values()),
+                fullCopies);
+    }
+
+    GroupId group() {
+        return group;
+    }
+
+    GroupClock clock() {
+        return clock;
+    }
+
+    long reachedLsn() {
+        return reachedLsn;
+    }
+
+    long exactFromLsn() {
+        return exactFromLsn;
+    }
+
+    boolean hasSpan() {
+        return span != null;
+    }
+
+    boolean isBroken() {
+        return span == null && floorMin > 0;
+    }
+
+    /** Returns the span up to the settled time. */
+    @Nullable Span span() {
+        return span == null ? null : span.to(closedMicros(reachedLsn));
+    }
+
+    /** Returns a range that has the keys of all entries that are still to come. */
+    KeyRange range() {
+        return span == null ? KeyRange.ALL : span.range();
+    }
+
+    /** Returns the time up to which no change lies above an LSN, or zero. */
+    long closedMicros(long lsn) {
+        long closedMicros = 0;
+        for (MutableWatermark watermark : watermarks) {
+            if (watermark.lsn <= lsn) {
+                closedMicros = watermark.micros;
+            }
+        }
+        return closedMicros;
+    }
+
+    // ---- Entries, marks and splits
+
+    /** Notes an entry, and returns whether the layers still need it. */
+    boolean addEntry(long lsn) {
+        if (lsn <= reachedLsn) {
+            return false;
+        }
+        if (lsn == reachedLsn + 1) {
+            reach(lsn);
+            return true;
+        }
+        Map.Entry<Long, Long> before = ahead.floorEntry(lsn);
+        if (before != null && before.getValue() >= lsn) {
+            return false;
+        }
+        Long last = ahead.remove(lsn + 1);
+        long first = before != null && before.getValue() == lsn - 1 ? before.getKey() : lsn;
+        ahead.put(first, last == null ? lsn : last);
+        if (ahead.size() > RANGES_MAX) {
+            // The stretch becomes a hole. The highest must stay, since it tells what may be lost.
+            ahead.pollFirstEntry();
+        }
+        return true;
+    }
+
+    private void reach(long lsn) {
+        reachedLsn = Math.max(reachedLsn, lsn);
+        while (!ahead.isEmpty() && ahead.firstKey() <= reachedLsn + 1) {
+            reachedLsn = Math.max(reachedLsn, ahead.pollFirstEntry().getValue());
+        }
+    }
+
+    void add(ArchivedLog.Split split) {
+        splits.put(split.lsn(), split);
+    }
+
+    void add(ArchivedLog.Watermark watermark) {
+        if (closedMicros(watermark.lsn()) >= watermark.closedMicros()) {
+            return;
+        }
+        if (watermarks.size() == 1 && watermarks.getFirst().lsn == watermark.lsn()) {
+            watermarks.getFirst().micros = watermark.closedMicros();
+            return;
+        }
+        watermarks.removeIf(
+                other -> other.lsn >= watermark.lsn() && other.micros <= watermark.closedMicros());
+        watermarks.add(new MutableWatermark(watermark));
+        watermarks.sort(Comparator.comparingLong(each -> each.lsn));
+        // A child takes over the last mark before its split.
+        long usedLsn = splits.isEmpty() ? reachedLsn : Math.min(reachedLsn, splits.firstKey() - 1);
+        while (watermarks.size() > 1 && watermarks.get(1).lsn <= usedLsn) {
+            watermarks.removeFirst();
+        }
+        if (watermarks.size() > WATERMARKS_MAX) {
+            watermarks.remove(WATERMARKS_MAX - 1);
+        }
+    }
+
+    void noteRequest(ArchiveRecord.Watermark watermark) {
+        if (requested == null || watermark.uploadRequest() > requested.uploadRequest()) {
+            requestReached = requested().orElse(null);
+            // An equal range is shared, to save heap.
+            requested =
+                    new RequestedWatermark(
+                            watermark.lsn(),
+                            watermark.range().equals(range()) ? range() : watermark.range(),
+                            watermark.uploadRequest());
+        }
+    }
+
+    /** Returns the mark with the latest demand that the span has reached. */
+    Optional<RequestedWatermark> requested() {
+        return Optional.ofNullable(requested)
+                .filter(watermark -> watermark.lsn() <= reachedLsn)
+                .or(() -> Optional.ofNullable(requestReached))
+                .filter(_ -> span != null);
+    }
+
+    boolean hasLastWatermark() {
+        return requested != null && requested.uploadRequest() == ArchiveRecord.Watermark.LAST;
+    }
+
+    void forgetWatermarks() {
+        watermarks.clear();
+    }
+
+    /** Returns the next split that the span has reached, and leaves the span the parent's keys. */
+    ArchivedLog.@Nullable Split takeReachedSplit() {
+        if (span == null || splits.isEmpty() || splits.firstKey() > reachedLsn) {
+            return null;
+        }
+        ArchivedLog.Split split = splits.pollFirstEntry().getValue();
+        KeyRange lower = new KeyRange(PlacementKey.FIRST, split.childRange().from());
+        KeyRange kept = span.range().intersect(lower).orElse(span.range());
+        span = new Span(kept, span.floor(), span.fromMicros(), 0);
+        return split;
+    }
+
+    // ---- Spans
+
+    /** Returns whether the chain is new and has every entry from the first up to an LSN. */
+    boolean isCompleteFromStart(long lsn) {
+        return span == null && floorMin == 0 && lsn <= reachedLsn;
+    }
+
+    /** Returns whether a span with this floor would be sound, if the chain has none. */
+    boolean allows(long floor) {
+        return floor >= floorMin;
+    }
+
+    /** Begins a span that gives the partition at an LSN. */
+    void begin(Span begun, long lsn) {
+        span = begun;
+        reach(lsn);
+        splits.headMap(lsn, true).clear();
+    }
+
+    void beginNoLaterThan(long fromMicros) {
+        if (span != null && span.fromMicros() > fromMicros) {
+            span = new Span(span.range(), span.floor(), fromMicros, 0);
+        }
+    }
+
+    /** Takes back the chain's span, and refuses every base that is not above all its versions. */
+    void breakAbove(long lsn) {
+        long highest = ahead.isEmpty() ? reachedLsn : ahead.lastEntry().getValue();
+        floorMin = Math.max(floorMin, Rank.ofFullCopy(Math.max(lsn, highest)));
+        span = null;
+        fullCopies.clear();
+    }
+
+    void versionsDroppedBelow(long lsn) {
+        exactFromLsn = Math.max(exactFromLsn, lsn);
+    }
+
+    // ---- Bases
+
+    /** A base is of no use to a span that reaches it: it could only make a gap. */
+    private boolean needsFullCopyAt(long lsn) {
+        return span == null ? allows(Rank.ofFullCopy(lsn)) : lsn > reachedLsn;
+    }
+
+    /** Notes a page of a base, and returns whether the layers need it. */
+    boolean addPage(NodeId node, ArchiveRecord.FullCopyPage page) {
+        int known = pagesOf(node, page.copyId(), page.lsn());
+        if (page.page() != known || !needsFullCopyAt(page.lsn())) {
+            return false;
+        }
+        fullCopies.remove(new ArchivedLog.PartialFullCopy(node, page.copyId(), page.lsn(), known));
+        fullCopies.add(new ArchivedLog.PartialFullCopy(node, page.copyId(), page.lsn(), known + 1));
+        if (fullCopies.size() > FULL_COPIES_MAX) {
+            fullCopies.removeFirst();
+        }
+        return true;
+    }
+
+    /** Returns whether the base is whole and of use. */
+    boolean addEnd(NodeId node, ArchiveRecord.FullCopyEnd end) {
+        int known = pagesOf(node, end.copyId(), end.lsn());
+        fullCopies.remove(new ArchivedLog.PartialFullCopy(node, end.copyId(), end.lsn(), known));
+        return known == end.pages() && needsFullCopyAt(end.lsn());
+    }
+
+    private int pagesOf(NodeId node, long copyId, long lsn) {
+        for (ArchivedLog.PartialFullCopy fullCopy : fullCopies) {
+            if (fullCopy.node().equals(node)
+                    && fullCopy.copyId() == copyId
+                    && fullCopy.lsn() == lsn) {
+                return fullCopy.pages();
+            }
+        }
+        return 0;
+    }
+
+    /** Forgets the partial bases that are of no use, so that merges drop their items. */
+    void dropUselessFullCopies() {
+        fullCopies.removeIf(fullCopy -> !needsFullCopyAt(fullCopy.lsn()));
+    }
+
+    // ---- Holes
+
+    /** Returns whether the chain knows of entries that it cannot reach. */
+    boolean hasHole() {
+        return !ahead.isEmpty() || (!watermarks.isEmpty() && watermarks.getLast().lsn > reachedLsn);
+    }
+
+    /** Returns true once for each hole. */
+    boolean noteHole() {
+        boolean isNew = notedHoleLsn != reachedLsn;
+        notedHoleLsn = reachedLsn;
+        return isNew;
+    }
+
+    /** Returns since when the chain has been found to wait at its LSN. */
+    long waitsSince(long nowMicros) {
+        if (waitsAtLsn != reachedLsn || waitsSinceMicros > nowMicros) {
+            waitsAtLsn = reachedLsn;
+            waitsSinceMicros = nowMicros;
+        }
+        return waitsSinceMicros;
+    }
+}

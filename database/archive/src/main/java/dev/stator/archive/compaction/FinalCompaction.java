@@ -1,0 +1,164 @@
+package dev.stator.archive.compaction;
+
+import dev.stator.archive.log.LogObjectName;
+import dev.stator.archive.manifest.Manifest;
+import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.sortedrun.Damage;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.protocol.archive.ArchiveAssignment.ConfirmedUploads;
+import dev.stator.protocol.archive.ArchiveReport.Uploaded;
+import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.replication.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the manifest that an archivist would have published next, for a cluster that may be gone.
+ * It notes damaged parts, and folds the log objects that no manifest has. No node can vouch for
+ * those, so it lists them. It creates layers in the epoch's store, and deletes nothing.
+ */
+public final class FinalCompaction {
+    /** Nothing merges the new layers, and a reader holds a block of each. */
+    private static final int SORTED_RUNS_MAX = 512;
+
+    private final Epoch epoch;
+    private final Manifest published;
+    private final DraftManifest draft;
+    private final LogObjects logObjects;
+    private final LogCompaction compaction;
+    private final PendingWatermarks waiting;
+    private final Predicate<LogObjectName> belongs;
+
+    /** For each node the highest listed sequence of each run that is not folded yet. */
+    private final NavigableMap<NodeId, NavigableMap<Long, Long>> incarnations = new TreeMap<>();
+
+    /** The name up to which the log objects are listed; null once all are. */
+    private @Nullable String listedUpTo = "";
+
+    private int uncompacted;
+    private int leftOut;
+
+    /**
+     * @param head gives the result its token and time, and the number of the manifest before it
+     * @param belongs tells whether a log object is of the epoch's history
+     */
+    public FinalCompaction(
+            Epoch epoch,
+            Manifest published,
+            Manifest.Head head,
+            long memoryBytes,
+            Predicate<LogObjectName> belongs) {
+        ArchiverOptions options = ArchiverOptions.of(memoryBytes).withHoleWaitMicros(0);
+        this.epoch = epoch;
+        this.published = published;
+        this.belongs = belongs;
+        draft = new DraftManifest(published, head.number(), head.token(), options);
+        draft.tick(head.publishedMicros(), 0);
+        draft.takeEveryTable();
+        draft.raiseLevel(FeatureLevel.HIGHEST);
+        logObjects = new LogObjects(epoch.cluster(), published.compacted());
+        compaction =
+                new LogCompaction(
+                        epoch, options, draft, logObjects, new DeletionQueue(epoch, draft));
+        waiting = new PendingWatermarks(epoch, published, draft);
+    }
+
+    /** Notes what a check of the part at an index has found. */
+    public void checked(SortedRun.Id sortedRun, int index, Optional<Damage> damage) {
+        draft.checked(sortedRun, index, damage);
+    }
+
+    /** Does a bounded piece of work, and returns whether there is more. It can be repeated. */
+    public boolean step() throws IOException {
+        if (listedUpTo != null) {
+            list(listedUpTo);
+            return true;
+        }
+        if (!waiting.areTaken()) {
+            waiting.step();
+            return true;
+        }
+        compaction.store();
+        if (isCutShort()) {
+            return false;
+        }
+        return compaction.step() || confirmNextIncarnations();
+    }
+
+    private void list(String after) throws IOException {
+        List<ObjectStore.Listed> page =
+                epoch.store()
+                        .list(LogObjectName.prefix(epoch.cluster()), after, ObjectStore.LIST_MAX);
+        for (ObjectStore.Listed object : page) {
+            LogObjectName.parse(object.name())
+                    .filter(name -> !logObjects.isCompacted(name))
+                    .ifPresent(this::note);
+        }
+        listedUpTo = page.size() < ObjectStore.LIST_MAX ? null : page.getLast().name();
+    }
+
+    private void note(LogObjectName name) {
+        if (belongs.test(name)) {
+            uncompacted++;
+            incarnations
+                    .computeIfAbsent(name.node(), _ -> new TreeMap<>())
+                    .put(name.incarnation(), name.sequence());
+        } else {
+            leftOut++;
+        }
+    }
+
+    /** Takes one run of each node, first one that has been folded in part, since that is older. */
+    private boolean confirmNextIncarnations() {
+        List<ConfirmedUploads> next = new ArrayList<>();
+        incarnations.forEach((node, left) -> {
+            long incarnation =
+                    left.keySet().stream()
+                            .filter(each ->
+                                    logObjects.isCompacted(
+                                            new LogObjectName(epoch.cluster(), node, each, 1)))
+                            .findFirst()
+                            .orElse(left.firstKey());
+            next.add(
+                    new ConfirmedUploads(
+                            node,
+                            List.of(
+                                    new Uploaded(
+                                            incarnation,
+                                            Objects.requireNonNull(left.remove(incarnation))))));
+        });
+        incarnations.values().removeIf(Map::isEmpty);
+        logObjects.confirm(next);
+        logObjects.expectAll();
+        return !next.isEmpty();
+    }
+
+    /** Returns whether log objects remain because their layers would be too many. */
+    public boolean isCutShort() {
+        return draft.sortedRuns().size() - published.sortedRuns().size() >= SORTED_RUNS_MAX;
+    }
+
+    /** Returns how many log objects of the epoch the published manifest lacks. */
+    public int uncompacted() {
+        return uncompacted;
+    }
+
+    /** Returns how many log objects were not taken because they may be of another history. */
+    public int leftOut() {
+        return leftOut;
+    }
+
+    /** Returns the result, once {@link #step} has returned false. */
+    public Manifest finish() {
+        return draft.finish(logObjects.compacted());
+    }
+}

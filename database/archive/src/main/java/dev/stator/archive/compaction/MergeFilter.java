@@ -1,0 +1,205 @@
+package dev.stator.archive.compaction;
+
+import dev.stator.archive.manifest.ArchivedLog;
+import dev.stator.archive.manifest.Clocks;
+import dev.stator.archive.manifest.FrozenPin;
+import dev.stator.archive.manifest.KeySlices;
+import dev.stator.archive.manifest.Span;
+import dev.stator.archive.manifest.TableHistory;
+import dev.stator.archive.sortedrun.Rank;
+import dev.stator.archive.sortedrun.SortedRunKey;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Decides which versions of one table a merge keeps. It gets them in the order of a layer, and
+ * judges by the table's history at the merge's beginning. A version goes if
+ *
+ * <ul>
+ *   <li>it counts above no floor that a span has or may get, or
+ *   <li>a later entry hides it at every moment from the horizon on, and at every pin, or
+ *   <li>the table is kept for its pins alone, and none of them shows it.
+ * </ul>
+ *
+ * The version that a frozen pin shows stays in any case, and so does one that counts at a pin
+ * before its timestamp.
+ */
+final class MergeFilter {
+    private final TableHistory table;
+    private final long[] pins;
+    private final List<Clocks.Correction> pinnedCorrections;
+    private final boolean keepsPinsOnly;
+    private final NavigableMap<PlacementKey, List<Span>> spans;
+    private final NavigableMap<PlacementKey, List<ArchivedLog>> logs;
+    private final Set<Long> partialFullCopies = new HashSet<>();
+
+    /** For each group, the LSN below which dropped versions were visible. */
+    private final Map<GroupId, Long> exactFrom;
+
+    /** The lowest floor that a chain without a span may get. */
+    private long waitingFloor = Long.MAX_VALUE;
+
+    private Bytes key = Bytes.EMPTY;
+    private Bytes sliceEnd = Bytes.EMPTY;
+    private List<Span> sliceSpans = List.of();
+    private List<ArchivedLog> sliceLogs = List.of();
+    private long lowestFloor;
+
+    /** The frozen pins of the key that have not met their version yet. */
+    private final List<FrozenPin> unmatchedPins = new ArrayList<>();
+
+    /** The lowest timestamp of the key's entries so far, and the LSN of the last of them. */
+    private long hiddenFromMicros;
+
+    private long hiddenFromLsn;
+
+    /** The lowest timestamp of the key's entries that are kept. */
+    private long keptFromMicros;
+
+    MergeFilter(TableHistory table, Map<GroupId, Long> exactFrom) {
+        this.table = table;
+        pinnedCorrections =
+                table.clocks().corrections().stream()
+                        .filter(each -> table.pins().stream().anyMatch(each::appliesAt))
+                        .toList();
+        this.exactFrom = exactFrom;
+        pins = table.pins().stream().mapToLong(Long::longValue).toArray();
+        keepsPinsOnly = pins.length > 0 && table.keepsPinsOnly();
+        spans = KeySlices.of(table.spans(), Span::range);
+        logs =
+                KeySlices.of(
+                        table.logs().stream().filter(log -> log.span() != null).toList(),
+                        log -> spanOf(log).range());
+        for (ArchivedLog log : table.logs()) {
+            log.fullCopies()
+                    .forEach(fullCopy -> partialFullCopies.add(Rank.ofFullCopy(fullCopy.lsn())));
+            if (log.span() == null) {
+                waitingFloor = Math.min(waitingFloor, log.floorMin());
+            }
+        }
+    }
+
+    private static Span spanOf(ArchivedLog log) {
+        return Objects.requireNonNull(log.span());
+    }
+
+    void beginKey(Bytes key) {
+        this.key = key;
+        hiddenFromMicros = Long.MAX_VALUE;
+        keptFromMicros = Long.MAX_VALUE;
+        unmatchedPins.clear();
+        for (FrozenPin pin : table.frozen()) {
+            if (pin.span().range().contains(SortedRunKey.placementKey(key))) {
+                unmatchedPins.add(pin);
+            }
+        }
+        if (key.compareTo(sliceEnd) >= 0) {
+            PlacementKey at = SortedRunKey.placementKey(key);
+            sliceEnd = SortedRunKey.endOf(table.id(), new KeyRange(at, spans.higherKey(at)));
+            sliceSpans = Objects.requireNonNull(spans.floorEntry(at)).getValue();
+            sliceLogs = Objects.requireNonNull(logs.floorEntry(at)).getValue();
+            lowestFloor =
+                    Math.min(
+                            waitingFloor,
+                            sliceSpans.stream().mapToLong(Span::floor).min().orElse(0));
+        }
+    }
+
+    boolean keeps(long rank, long timestampMicros) {
+        boolean keeps =
+                mayCount(rank)
+                        && (keepsPinsOnly ? isPinned(timestampMicros) : !isHidden(timestampMicros));
+        keeps |=
+                !unmatchedPins.isEmpty()
+                        && unmatchedPins.removeIf(pin -> pin.takes(rank, timestampMicros));
+        keeps =
+                keeps
+                        || (!pinnedCorrections.isEmpty()
+                                && mayCount(rank)
+                                && Clocks.covers(pinnedCorrections, key, rank, timestampMicros));
+        if (!keeps) {
+            checkInvisible(rank, timestampMicros);
+        } else if (!Rank.isOfFullCopy(rank)) {
+            keptFromMicros = Math.min(keptFromMicros, timestampMicros);
+        }
+        if (!Rank.isOfFullCopy(rank)) {
+            hiddenFromMicros = Math.min(hiddenFromMicros, timestampMicros);
+            hiddenFromLsn = Rank.lsn(rank);
+        }
+        return keeps;
+    }
+
+    /** Checks by the reader's rule that a version is not the one of any moment that is kept. */
+    private void checkInvisible(long rank, long timestampMicros) {
+        for (Span span : sliceSpans) {
+            long first = Math.max(timestampMicros, span.fromMicros());
+            long last = Math.min(keptFromMicros - 1, span.toMicros());
+            if (first <= last && Rank.counts(rank, span.floor())) {
+                Invariants.check(
+                        last < table.retention().horizonMicros() && firstPinFrom(first) > last,
+                        "no kept moment shows a version that a merge drops",
+                        span,
+                        timestampMicros);
+            }
+        }
+    }
+
+    private boolean mayCount(long rank) {
+        if (!Rank.isOfFullCopy(rank)) {
+            return rank > lowestFloor;
+        }
+        for (Span span : sliceSpans) {
+            if (span.floor() == rank) {
+                return true;
+            }
+        }
+        return partialFullCopies.contains(rank);
+    }
+
+    /** Returns whether a pin lies between a version and the entries that follow it. */
+    private boolean isPinned(long timestampMicros) {
+        return firstPinFrom(timestampMicros) < hiddenFromMicros;
+    }
+
+    private long firstPinFrom(long micros) {
+        int found = Arrays.binarySearch(pins, micros);
+        int next = found >= 0 ? found : -found - 1;
+        return next < pins.length ? pins[next] : Long.MAX_VALUE;
+    }
+
+    /** Only an entry that a chain has reached hides, since reads at an LSN must learn of it. */
+    private boolean isHidden(long timestampMicros) {
+        if (hiddenFromMicros > table.retention().horizonMicros() || isPinned(timestampMicros)) {
+            return false;
+        }
+        boolean isReached = false;
+        for (ArchivedLog log : sliceLogs) {
+            if (hiddenFromLsn <= log.reachedLsn()) {
+                exactFrom.merge(log.group(), hiddenFromLsn, Math::max);
+                isReached = true;
+            }
+        }
+        return isReached;
+    }
+
+    /** Returns whether no version below this entry that would count can still come. */
+    boolean hasAllBelow(long rank) {
+        for (ArchivedLog log : sliceLogs) {
+            if (rank > spanOf(log).floor() && Rank.lsn(rank) <= log.reachedLsn()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

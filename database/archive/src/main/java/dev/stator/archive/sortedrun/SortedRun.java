@@ -1,0 +1,120 @@
+package dev.stator.archive.sortedrun;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * Describes a layer. Its versions are sorted by {@link SortedRunKey}, and those of one key by
+ * falling {@link Rank}. They lie in parts, one object each.
+ *
+ * @param firstBound the bound of the first key
+ * @param checkedMicros every part was read whole at this time or later. Unless the layer {@link
+ *     Id#isReadBack}, a part may only have been written then
+ */
+public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long checkedMicros) {
+    public SortedRun {
+        files = List.copyOf(files);
+    }
+
+    /**
+     * @param manifest the number of the writer's latest manifest when it began the layer
+     * @param serial tells apart the layers that began then
+     */
+    public record Id(long manifest, long serial) {
+        /** Returns the id for a writer that reads each part back. No other serial is negative. */
+        public Id readBack() {
+            return new Id(manifest, serial | Long.MIN_VALUE);
+        }
+
+        public boolean isReadBack() {
+            return serial < 0;
+        }
+    }
+
+    /**
+     * One object of a layer.
+     *
+     * @param lastBound the bound of the last key
+     * @param indexOffset where the index of its blocks begins
+     * @param oldestMicros the lowest timestamp of its versions
+     * @param tables the same for each of its tables, which share no block. Empty below feature
+     *     level 10
+     * @param damage what the last check has found
+     */
+    public record RunFile(
+            int number,
+            Bytes lastBound,
+            int indexOffset,
+            int sizeBytes,
+            long oldestMicros,
+            SortedMap<TableId, Long> tables,
+            Optional<Damage> damage) {
+        /** The system group lists all tables and backups, so its parts are stored twice. */
+        public boolean hasCopy() {
+            return tables.size() == 1 && tables.containsKey(TableId.NONE);
+        }
+
+        /**
+         * Returns the lowest timestamp of a table's versions; empty if it is known to have none.
+         */
+        public Optional<Long> oldestMicrosOf(TableId table) {
+            return tables.isEmpty()
+                    ? Optional.of(oldestMicros)
+                    : Optional.ofNullable(tables.get(table));
+        }
+
+        /** Returns whether the keys are known to be lost. */
+        public boolean hasLost(Damage.Keys keys) {
+            return damage.stream()
+                    .flatMap(known -> known.lost().stream())
+                    .anyMatch(lost -> lost.contains(keys));
+        }
+    }
+
+    public long sizeBytes() {
+        long bytes = 0;
+        for (RunFile file : files) {
+            bytes += (file.hasCopy() ? 2L : 1L) * file.sizeBytes();
+        }
+        return bytes;
+    }
+
+    /** Returns a range that has all keys of the part at an index. */
+    public Damage.Keys keysOf(int index) {
+        Bytes lowest = index == 0 ? firstBound : files.get(index - 1).lastBound();
+        SortedMap<TableId, Long> tables = files.get(index).tables();
+        if (!tables.isEmpty() && !SortedRunKey.table(lowest).equals(tables.firstKey())) {
+            lowest = SortedRunKey.of(tables.firstKey(), PlacementKey.FIRST);
+        }
+        return Damage.Keys.between(lowest, files.get(index).lastBound());
+    }
+
+    public boolean isDamaged() {
+        return files.stream().anyMatch(file -> file.damage().isPresent());
+    }
+
+    public SortedRun with(int index, Optional<Damage> damage) {
+        List<RunFile> changed = new ArrayList<>(files);
+        RunFile file = files.get(index);
+        changed.set(
+                index,
+                new RunFile(
+                        file.number(),
+                        file.lastBound(),
+                        file.indexOffset(),
+                        file.sizeBytes(),
+                        file.oldestMicros(),
+                        file.tables(),
+                        damage));
+        return new SortedRun(id, firstBound, changed, checkedMicros);
+    }
+
+    public SortedRun checkedAt(long micros) {
+        return new SortedRun(id, firstBound, files, micros);
+    }
+}

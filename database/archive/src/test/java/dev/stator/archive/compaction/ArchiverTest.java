@@ -1,0 +1,603 @@
+package dev.stator.archive.compaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.archive.log.Digests;
+import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.objects.BlockSeal;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.archive.read.ArchivedItems;
+import dev.stator.archive.read.NotRestorableException;
+import dev.stator.archive.sortedrun.Epoch;
+import dev.stator.archive.sortedrun.RunFileCheck;
+import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.archive.ArchiveAssignment.Pin;
+import dev.stator.protocol.archive.ArchiveOrders.CompactedLsn;
+import dev.stator.protocol.archive.ArchiveReport.Contradiction;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
+import dev.stator.protocol.archive.ArchiveStatus.Gap;
+import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
+import dev.stator.protocol.format.TimeRecord;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Holes, findings and windows, one cause at a time. */
+class ArchiverTest {
+    private static final long SECOND = TestArchive.SECOND;
+    private static final long DAY = TestArchive.DAY;
+    private static final long HOLE_WAIT = 120 * SECOND;
+
+    private final FaultyStore store = new FaultyStore(new Random(1));
+    private final TestArchive archive =
+            new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
+    private final OneGroup log = new OneGroup(archive, 1);
+
+    private long uploadAndFold(long key, String text) {
+        archive.upload(0, log.put(key, text), log.mark());
+        archive.drain();
+        return archive.nowMicros;
+    }
+
+    private List<Kind> findings(boolean areOpen) {
+        return archive.archivist.status().findings().stream()
+                .filter(finding -> finding.isOpen() == areOpen)
+                .map(ArchiveStatus.Finding::kind)
+                .toList();
+    }
+
+    @Test
+    void aHoleBecomesAGapThatABaseEnds() throws IOException {
+        long before = uploadAndFold(1, "a");
+        ArchiveRecord.Entry lost = log.put(1, "b");
+        ArchiveRecord.Entry after = log.put(2, "c");
+        long baseMicros = archive.nowMicros;
+        archive.upload(0, after, log.mark());
+        archive.drain();
+
+        assertThat(archive.drainAfter(HOLE_WAIT - 1).wantedFullCopies()).isEmpty();
+        assertThat(archive.drainAfter(1).wantedFullCopies()).containsExactly(log.group);
+        assertThat(findings(true)).containsExactly(Kind.HOLE);
+        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, Gap.OPEN));
+        assertThatThrownBy(() -> log.textsAt(before + 1))
+                .isInstanceOfSatisfying(
+                        NotRestorableException.class, e -> assertThat(e.isPending()).isTrue());
+
+        archive.upload(1, log.base(lost, after));
+        assertThat(archive.drain().wantedFullCopies()).isEmpty();
+        assertThat(findings(false)).containsExactly(Kind.HOLE);
+        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, baseMicros));
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertThat(log.textsAt(baseMicros)).containsExactly("b", "c");
+        assertThatThrownBy(() -> log.textsAt(before + 1))
+                .isInstanceOfSatisfying(
+                        NotRestorableException.class, e -> assertThat(e.isPending()).isFalse());
+    }
+
+    @Test
+    void aHoleIsToldAtOnceSoThatFollowersFillIt() {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry belowMark = log.put(1, "b");
+        archive.upload(0, log.mark());
+        assertThat(archive.drain().spans().compactedLsns())
+                .containsEntry(log.group, CompactedLsn.HOLE);
+
+        archive.upload(1, belowMark);
+        assertThat(archive.drain().spans().compactedLsns()).containsEntry(log.group, log.lsn);
+
+        log.lsn++;
+        archive.upload(0, log.put(1, "c"));
+        assertThat(archive.drain().spans().compactedLsns())
+                .containsEntry(log.group, CompactedLsn.HOLE);
+    }
+
+    @Test
+    void aGroupThatWaitsForItsParentOrFirstBaseHasNoHole() {
+        log.lsn = 7;
+        archive.upload(0, log.put(1, "a"), log.mark());
+
+        assertThat(archive.drain().spans().compactedLsns()).containsEntry(log.group, 0L);
+    }
+
+    @Test
+    void aHoleThatIsFilledLateLeavesNoGap() throws IOException {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry late = log.put(1, "b");
+        long lateMicros = archive.nowMicros;
+        ArchiveRecord.Entry after = log.put(2, "c");
+        archive.upload(0, after);
+        archive.drain();
+        assertThat(archive.drainAfter(HOLE_WAIT).wantedFullCopies()).containsExactly(log.group);
+
+        archive.upload(1, late);
+        archive.upload(1, log.base(late, after));
+
+        assertThat(archive.drain().wantedFullCopies()).isEmpty();
+        assertThat(findings(true)).isEmpty();
+        assertThat(log.window().gaps()).isEmpty();
+        assertThat(log.textsAt(lateMicros)).containsExactly("b");
+    }
+
+    @Test
+    void aDeleteBeyondAHoleOutlastsAMerge() throws IOException {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry late = log.put(2, "b");
+        long deleted = ++archive.nowMicros;
+        ItemVersion delete = new ItemVersion(OneGroup.key(2), deleted, null);
+        archive.upload(
+                0,
+                new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(delete)),
+                log.mark());
+        archive.drain();
+        assertThat(archive.drainAfter(DAY).manifest().sortedRuns()).isEqualTo(1);
+
+        archive.upload(1, late);
+        archive.drain();
+
+        assertThat(log.textsAt(deleted)).containsExactly("a");
+    }
+
+    @Test
+    void aChildTakesOverNoMarkFromAfterItsSplit() {
+        long before = uploadAndFold(1, "a");
+        KeyRange lower = new KeyRange(PlacementKey.FIRST, OneGroup.key(5));
+        archive.nowMicros += SECOND;
+        archive.upload(
+                0,
+                new ArchiveRecord.Watermark(log.group, log.table, 2, lower, archive.nowMicros, 0),
+                new ArchiveRecord.Split(
+                        log.group,
+                        log.table,
+                        2,
+                        new GroupId(7),
+                        new KeyRange(OneGroup.key(5), null)));
+        archive.drain();
+
+        assertThat(log.window().latestMicros()).isEqualTo(before);
+    }
+
+    @Test
+    void aParentsEntriesWaitForItsBaseAlthoughItsChildHasOne() throws IOException {
+        ArchiveRecord[] parentsBase = log.base(log.put(1, "a"));
+        archive.upload(0, log.put(6, "b"), log.mark());
+        long beforeSplit = archive.nowMicros;
+        KeyRange upper = new KeyRange(OneGroup.key(5), null);
+        archive.upload(
+                0,
+                new ArchiveRecord.FullCopyEnd(
+                        new GroupId(7), log.table, 9, 1, 0, upper, beforeSplit + SECOND));
+        archive.drain();
+        archive.drainAfter(DAY);
+
+        archive.upload(1, parentsBase);
+        archive.drain();
+
+        assertThat(log.textsAt(beforeSplit)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aTableThatReturnsToTheArchiveGetsItsBaseWithoutAnAlarm() {
+        uploadAndFold(1, "a");
+        archive.tables.clear();
+        archive.drain();
+        log.put(1, "not spooled");
+        log.name();
+        archive.upload(0, log.mark());
+
+        ArchiveStatus status = archive.drain();
+
+        assertThat(status.wantedFullCopies()).containsExactly(log.group);
+        assertThat(status.findings()).isEmpty();
+    }
+
+    @Test
+    void copiesThatDifferEndTheWindowBeforeThem() throws IOException {
+        long before = uploadAndFold(1, "a");
+        ArchiveRecord.Entry right = log.put(1, "right");
+        ItemVersion wrong =
+                new ItemVersion(OneGroup.key(1), archive.nowMicros, OneGroup.item("wrong"));
+        archive.upload(
+                0,
+                new ArchiveRecord.Entry(log.group, log.table, log.lsn, List.of(wrong)),
+                log.mark());
+        archive.drain();
+        archive.upload(1, right);
+
+        assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
+        assertThat(findings(true)).containsExactly(Kind.COPIES_DIFFER);
+        assertThat(log.window().latestMicros()).isEqualTo(before + SECOND - 1);
+
+        archive.upload(1, log.base(right));
+        archive.drain();
+        archive.upload(2, right);
+        assertThat(archive.drain().wantedFullCopies()).isEmpty();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
+    }
+
+    @Test
+    void aDigestIsComparedWithTheEntriesThatItStandsFor() throws IOException {
+        long before = uploadAndFold(1, "a");
+        ArchiveRecord.Entry first = log.put(1, "b");
+        ArchiveRecord.Entry second = log.put(2, "c");
+        archive.upload(0, first, second, log.mark());
+        archive.drain();
+        long right = Digests.join(Digests.of(first), Digests.of(second));
+        long wrong = Digests.join(Digests.of(first), Digests.of(first));
+
+        archive.upload(1, new ArchiveRecord.EntriesDigest(log.group, log.table, log.lsn, 2, right));
+        assertThat(archive.drain().findings()).isEmpty();
+
+        archive.upload(2, new ArchiveRecord.EntriesDigest(log.group, log.table, log.lsn, 2, wrong));
+        assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
+        assertThat(findings(true)).containsExactly(Kind.COPIES_DIFFER);
+        assertThat(log.window().latestMicros()).isEqualTo(before + SECOND - 1);
+    }
+
+    @Test
+    void aContradictionIsActedOnOnce() throws IOException {
+        uploadAndFold(1, "wrong");
+        archive.contradictions.add(new Contradiction(log.group, log.lsn));
+        assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
+        assertThat(findings(true)).containsExactly(Kind.CONTRADICTED);
+
+        log.lsn--;
+        archive.upload(0, log.base(log.put(2, "right")));
+        archive.drain();
+        archive.upload(0, log.mark());
+
+        assertThat(archive.drain().wantedFullCopies()).isEmpty();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
+    }
+
+    @Test
+    void contradictedMomentsOutlastTheBaseAndMerges() throws IOException {
+        long pinned = uploadAndFold(1, "a");
+        long last = uploadAndFold(1, "right");
+        archive.pins.add(new Pin(log.table, pinned));
+        archive.contradictions.add(new Contradiction(log.group, log.lsn));
+        assertThat(archive.drain().findings().getFirst().detail()).contains("in doubt");
+
+        // The replicas' wrong row has the timestamp of the right one.
+        ItemVersion wrong = new ItemVersion(OneGroup.key(1), last, OneGroup.item("wrong"));
+        archive.nowMicros += SECOND;
+        archive.upload(
+                0,
+                log.base(new ArchiveRecord.Entry(log.group, log.table, log.lsn, List.of(wrong))));
+        archive.drain();
+        assertThat(archive.drainAfter(DAY).manifest().sortedRuns()).isEqualTo(1);
+
+        assertThat(log.textsAt(pinned)).containsExactly("a");
+        assertThat(log.textsAt(last)).containsExactly("right");
+        assertThat(log.textsAt(last + 1)).containsExactly("wrong");
+    }
+
+    @Test
+    void aWriteAtASettledTimeLeavesAGapUpToItsFold() throws IOException {
+        long first = uploadAndFold(1, "a");
+        archive.nowMicros += 100 * SECOND;
+        uploadAndFold(1, "b");
+        for (int key = 2; key < 4; key++) {
+            archive.nowMicros += SECOND;
+            ItemVersion late =
+                    new ItemVersion(OneGroup.key(key), first + key, OneGroup.item("late"));
+            archive.upload(
+                    0, new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(late)));
+            archive.drain();
+        }
+        long folded = archive.nowMicros;
+        archive.upload(0, log.mark());
+
+        assertThat(archive.drain().wantedFullCopies()).isEmpty();
+        assertThat(findings(false)).containsExactly(Kind.LATE_WRITE);
+        assertThat(log.window().gaps()).containsExactly(new Gap(first + 2, folded));
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(log.textsAt(folded)).containsExactly("b", "late", "late");
+        assertThatThrownBy(() -> log.textsAt(folded - 1))
+                .isInstanceOfSatisfying(
+                        NotRestorableException.class, e -> assertThat(e.isPending()).isFalse());
+    }
+
+    @Test
+    void aMarkFromTheFutureIsIgnored() {
+        long settled = uploadAndFold(1, "a");
+        archive.upload(
+                0,
+                new ArchiveRecord.Watermark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, settled + DAY, 0));
+        archive.drain();
+
+        assertThat(log.window().latestMicros()).isEqualTo(settled);
+    }
+
+    @Test
+    void lostLogObjectsAreOneFindingAndNoGapWhereAReplicaHasTheEntries() throws IOException {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry entry = log.put(2, "b");
+        store.objects.delete(archive.upload(0, entry));
+        store.objects.delete(archive.upload(0, log.mark()));
+        store.flipBit(archive.upload(2, entry));
+        archive.upload(1, entry, log.mark());
+        archive.drain();
+        archive.drainAfter(HOLE_WAIT);
+
+        assertThat(findings(false))
+                .containsExactlyInAnyOrder(Kind.OBJECT_MISSING, Kind.OBJECT_ALTERED);
+        assertThat(log.textsAt(archive.nowMicros - HOLE_WAIT)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aBadLogObjectIsNotDatedByClocksThatAreDaysBehind() throws IOException {
+        uploadAndFold(1, "a");
+        long rightMillis = archive.nowMicros / 1000;
+
+        archive.jump(-3 * DAY);
+        ArchiveRecord.Entry entry = log.put(2, "b");
+        store.flipBit(archive.upload(2, entry));
+        archive.upload(1, entry, log.mark());
+        archive.drain();
+
+        assertThat(archive.drainAfter(HOLE_WAIT).findings())
+                .filteredOn(finding -> finding.kind() == Kind.OBJECT_ALTERED)
+                .singleElement()
+                .matches(finding -> finding.foundMillis() >= rightMillis - 120_000);
+    }
+
+    @Test
+    void everyAlteredByteOfAPartIsFound() throws IOException {
+        uploadAndFold(1, "a");
+        Epoch epoch = archive.epoch();
+        SortedRun layer = new Manifests(epoch).latestAbove(0).orElseThrow().sortedRuns().getFirst();
+        String name = epoch.nameOf(layer.id(), 0);
+        byte[] sound = store.read(name);
+        for (int i = 0; i <= sound.length; i++) {
+            byte[] altered = Arrays.copyOf(sound, Math.max(sound.length, i + 1));
+            altered[i] ^= 1;
+            store.replace(name, altered);
+            assertThat(RunFileCheck.damageOf(epoch, layer, 0)).as("byte %d", i).isPresent();
+        }
+    }
+
+    @Test
+    void aMissingPartIsFoundWithinThePeriodAndCostsOnlyTheMomentsThatNeedIt() throws IOException {
+        long first = uploadAndFold(1, "a");
+        OneGroup other = new OneGroup(archive, 2);
+        other.fill(0, 1, 10);
+        long second = uploadAndFold(2, "b");
+        store.objects.delete(store.names(archive.epoch().sortedRunsPrefix()).getLast());
+        assertThatThrownBy(() -> log.textsAt(second)).isInstanceOf(MissingObjectException.class);
+
+        archive.drainAfter(DAY / 2);
+        archive.drainAfter(SECOND);
+        ArchiveStatus status = archive.drainAfter(SECOND);
+
+        assertThat(findings(true)).containsExactly(Kind.OBJECT_MISSING);
+        assertThat(status.wantedFullCopies()).containsExactly(log.group);
+        assertThat(log.window().latestMicros()).isEqualTo(second - 1);
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(status.check().checkedMillis()).isGreaterThan((second + DAY / 4) / 1000);
+    }
+
+    private ArchiveStatus drainFor(int minutes) {
+        for (int i = 0; i < 2 * minutes; i++) {
+            archive.drainAfter(30 * SECOND);
+        }
+        return archive.archivist.status();
+    }
+
+    @Test
+    void aPartThatStaysUnreadableCountsAsAltered() {
+        uploadAndFold(1, "a");
+        uploadAndFold(2, "b");
+        store.isUnreadable = store.names(archive.epoch().sortedRunsPrefix()).getLast()::equals;
+        archive.drainAfter(DAY);
+        assertThat(drainFor(4).findings()).isEmpty();
+
+        ArchiveStatus status = drainFor(2);
+
+        assertThat(findings(true)).containsExactly(Kind.OBJECT_ALTERED);
+        assertThat(status.wantedFullCopies()).containsExactly(log.group);
+        assertThat(status.lastError()).isEmpty();
+    }
+
+    @Test
+    void aLogObjectThatStaysUnreadableIsSkipped() {
+        uploadAndFold(1, "a");
+        store.isUnreadable = archive.upload(0, log.put(1, "b"))::equals;
+        uploadAndFold(2, "c");
+
+        assertThat(drainFor(70).wantedFullCopies()).containsExactly(log.group);
+        assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
+    }
+
+    @Test
+    void aPartToWhichAccessIsRefusedKeepsItsMoments() throws IOException {
+        uploadAndFold(1, "a");
+        long moment = uploadAndFold(2, "b");
+        store.isRefused = name -> name.startsWith(archive.epoch().sortedRunsPrefix());
+        archive.checkDemand = 1;
+        assertThat(drainFor(20).lastError()).isNotEmpty();
+        store.isRefused = _ -> false;
+
+        assertThat(drainFor(1).findings()).isEmpty();
+        assertThat(log.textsAt(moment)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aStoreThatRefusesAllReadsHasNoDamage() throws IOException {
+        uploadAndFold(1, "a");
+        store.isUnreadable = _ -> true;
+        long moment = uploadAndFold(2, "b");
+        archive.checkDemand = 1;
+        drainFor(20);
+        store.isUnreadable = _ -> false;
+
+        assertThat(drainFor(1).findings()).isEmpty();
+        assertThat(log.textsAt(moment)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aDemandedCheckReadsTheManifestToo() throws IOException {
+        uploadAndFold(1, "a");
+        store.flipBit(store.names(new Manifests(archive.epoch()).prefix()).getLast());
+        archive.checkDemand = 5;
+
+        assertThat(archive.drain().check().servedRequest()).isEqualTo(5);
+        assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("a");
+    }
+
+    @Test
+    void aReadOutlastsADamagedLatestManifest() throws IOException {
+        archive.level = 9;
+        uploadAndFold(1, "a");
+        long moment = uploadAndFold(2, "b");
+        ArchivedItems items = archive.reader().at(log.table, KeyRange.ALL, moment);
+        archive.drainAfter(DAY);
+        archive.drainAfter(60 * SECOND);
+        store.flipBit(store.names(new Manifests(archive.epoch()).prefix()).getLast());
+
+        assertThatThrownBy(items::next).isExactlyInstanceOf(IOException.class);
+        assertThatThrownBy(() -> log.textsAt(moment)).isExactlyInstanceOf(IOException.class);
+
+        uploadAndFold(3, "c");
+        assertThat(TestArchive.all(items)).hasSize(2);
+    }
+
+    @Test
+    void aPinOutlastsTheWindowAndTheTable() throws IOException {
+        long pinned = uploadAndFold(1, "a");
+        long unpinned = uploadAndFold(1, "b");
+        uploadAndFold(1, "c");
+        archive.pins.add(new Pin(log.table, pinned));
+        archive.nowMicros += 2 * DAY;
+        uploadAndFold(1, "d");
+        archive.pins.add(new Pin(log.table, unpinned));
+        archive.tables.clear();
+        archive.drain();
+        archive.drainAfter(2 * DAY);
+
+        assertThat(log.textsAt(pinned)).containsExactly("a");
+        assertThatThrownBy(() -> log.textsAt(unpinned)).hasMessageContaining("no longer keeps");
+
+        archive.pins.clear();
+        archive.drainAfter(DAY);
+        archive.drainAfter(DAY);
+        archive.drainAfter(DAY);
+        assertThat(store.names(archive.epoch().sortedRunsPrefix())).isEmpty();
+    }
+
+    @Test
+    void aDeletedTablesLastObjectsAreAwaitedAfterTheStoreWasAway() {
+        long moment = uploadAndFold(1, "a") + 1;
+        store.failureRate = 1;
+        archive.pins.add(new Pin(log.table, moment));
+        archive.tables.clear();
+        archive.drain();
+        store.failureRate = 0;
+        archive.nowMicros += 900 * SECOND;
+
+        for (int minute = 0; minute <= 10; minute++) {
+            archive.upload(1, List.of());
+            archive.drainAfter(60 * SECOND);
+            boolean isPending = minute < 10;
+            assertThatThrownBy(() -> log.textsAt(moment))
+                    .isInstanceOfSatisfying(
+                            NotRestorableException.class,
+                            e -> assertThat(e.isPending()).isEqualTo(isPending));
+        }
+    }
+
+    @Test
+    void aClockThatJumpsAheadEndsNoWindow() throws IOException {
+        long first = uploadAndFold(1, "a");
+        long second = uploadAndFold(1, "b");
+        archive.jump(100 * DAY);
+        archive.drain();
+        archive.jump(second - archive.nowMicros);
+        uploadAndFold(1, "c");
+
+        assertThat(log.window().contains(first)).isTrue();
+        assertThat(log.textsAt(first)).containsExactly("a");
+    }
+
+    @Test
+    void oneNodeThatIsAheadMovesNoHorizon() throws IOException {
+        OneGroup ledByAnother = new OneGroup(archive, 2);
+        ledByAnother.fill(0, 1, 10);
+        long first = uploadAndFold(1, "a");
+        long second = uploadAndFold(1, "b");
+        jumpAndMark(100 * DAY);
+        archive.jump(second - archive.nowMicros);
+        archive.confirmClock();
+        archive.upload(0, log.mark());
+        uploadAndFold(1, "c");
+
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(archive.archivist.status().findings()).noneMatch(finding -> finding.isOpen());
+    }
+
+    private void jumpAndMark(long micros) {
+        archive.jump(micros);
+        long now = archive.nowMicros;
+        TimeRecord dating =
+                new TimeRecord(now, TimeRecord.UncertainInterval.between(now - micros, now));
+        archive.upload(
+                0,
+                new ArchiveRecord.Watermark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
+        archive.drain();
+    }
+
+    @Test
+    void marksOfClocksThatWereAheadAreTakenBack() throws IOException {
+        long first = uploadAndFold(1, "a");
+        jumpAndMark(DAY / 2);
+        archive.jump(-DAY / 2);
+        archive.confirmClock();
+
+        long second = uploadAndFold(1, "b");
+
+        assertThat(log.window().latestMicros()).isEqualTo(second);
+        assertThat(log.textsAt(first)).containsExactly("a");
+    }
+
+    @Test
+    void aWindowBeginsAnewWhereItsHorizonWasAhead() throws IOException {
+        long first = uploadAndFold(1, "a");
+        archive.nowMicros += 100 * DAY;
+        archive.upload(0, log.mark());
+        archive.drain();
+        archive.jump(-100 * DAY);
+        archive.confirmClock();
+        ArchiveRecord.Entry entry = log.put(1, "b");
+        archive.upload(0, entry, log.mark());
+
+        assertThat(archive.drain().wantedFullCopies()).isEmpty();
+        assertThat(log.window().contains(first)).isFalse();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("b");
+    }
+
+    @Test
+    void aStoreThatIsAwayShowsInTheStatusAndCostsNothing() throws IOException {
+        long before = uploadAndFold(1, "a");
+        store.failureRate = 1;
+        uploadAndFold(2, "b");
+        ArchiveStatus away = archive.drainAfter(2 * HOLE_WAIT);
+        assertThat(away.lastError()).isEqualTo("the store is away");
+        assertThat(log.window().latestMicros()).isEqualTo(before);
+
+        store.failureRate = 0;
+        ArchiveStatus back = archive.drainAfter(SECOND);
+        assertThat(back.lastError()).isEmpty();
+        assertThat(back.findings()).isEmpty();
+        assertThat(log.textsAt(before + SECOND)).containsExactly("a", "b");
+    }
+}

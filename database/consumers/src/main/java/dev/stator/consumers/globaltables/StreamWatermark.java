@@ -1,0 +1,24 @@
+package dev.stator.consumers.globaltables;
+
+/**
+ * A moment, after which the ends of all shards are looked up. Cursors that have passed these ends
+ * have passed every write that was logged before the moment. That includes the transactions that
+ * were acknowledged, since their clients are answered after all items have been written.
+ *
+ * @param number rises with each mark of one {@link StreamSender}
+ * @param saves how often the table's progress had been saved
+ */
+record StreamWatermark(long number, long wallMillis, long saves) {
+    static final StreamWatermark NONE = new StreamWatermark(0, 0, 0);
+
+    /** How far the clocks of nodes and regions may differ before a mark's time is not believed. */
+    private static final long SKEW_MILLIS = 60_000;
+
+    static boolean isInFuture(long wallMillis, long nowMillis) {
+        return wallMillis > nowMillis + SKEW_MILLIS;
+    }
+
+    static StreamWatermark earlier(StreamWatermark one, StreamWatermark other) {
+        return one.number <= other.number ? one : other;
+    }
+}

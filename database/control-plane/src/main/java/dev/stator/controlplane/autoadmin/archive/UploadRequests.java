@@ -1,0 +1,158 @@
+package dev.stator.controlplane.autoadmin.archive;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.archive.ArchiveOrders;
+import dev.stator.protocol.archive.ArchiveReport.Uploaded;
+import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.messages.Message.PartitionCall;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Makes the archive settle on demand: the leaders of some tables and of the system group take
+ * marks, all nodes upload, and the archivist folds that. One demand is under way at a time. Who
+ * asks meanwhile shares the next one.
+ */
+final class UploadRequests {
+    /** Who asks beyond this many does not wait. */
+    static final int WAITING_MAX = 1_000;
+
+    /** A demand that is not served by then is given up, and the rounds slow down again. */
+    static final long SERVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private record PendingFlush(
+            TableId table, BooleanSupplier isDone, long untilNanos, Runnable then) {}
+
+    private final AdminContext context;
+    private final SpoolPoll poll;
+    private final long term;
+    private final List<PendingFlush> waiting = new ArrayList<>();
+
+    /** What each node had uploaded when it first reported the present demand as served. */
+    private final Map<NodeId, List<Uploaded>> served = new TreeMap<>();
+
+    private long requestId;
+    private long beganNanos;
+    private long begun;
+    private long ended;
+
+    /** The tables of the next demand. */
+    private final Set<TableId> wanted = new TreeSet<>();
+
+    private boolean areAllWanted;
+    private boolean isForAll;
+    private List<TableId> tables = List.of();
+
+    UploadRequests(AdminContext context, SpoolPoll poll, long term) {
+        this.context = context;
+        this.poll = poll;
+        this.term = term;
+    }
+
+    /** Returns the number that orders carry. */
+    long requestId() {
+        return requestId;
+    }
+
+    /** Returns the tables that were named for the demand that is under way. */
+    List<TableId> awaited() {
+        return isInProgress() ? tables : List.of();
+    }
+
+    /** Returns the tables that orders carry. None stands for all. */
+    List<TableId> ordered() {
+        return isForAll ? List.of() : tables;
+    }
+
+    boolean isInProgress() {
+        return begun > ended;
+    }
+
+    boolean isIdle() {
+        return !isInProgress() && wanted.isEmpty() && waiting.isEmpty();
+    }
+
+    /** Asks for a new demand, and returns its number. Numbers rise, also from tenure to tenure. */
+    long request(TableId table) {
+        wanted.add(table);
+        return PartitionCall.idInTerm(term, begun + 1);
+    }
+
+    void requestAll() {
+        areAllWanted = true;
+        request(TableId.NONE);
+    }
+
+    /** Runs the action when a demand that begins after this call has ended, or the time is over. */
+    void flush(TableId table, long waitNanos, Runnable then) {
+        long next = begun + 1;
+        request(table);
+        await(table, () -> ended >= next, waitNanos, then);
+    }
+
+    /** Makes demand after demand until the condition holds or the time is over. */
+    void await(TableId table, BooleanSupplier isDone, long waitNanos, Runnable then) {
+        if (waiting.size() >= WAITING_MAX || isDone.getAsBoolean()) {
+            context.next(then);
+        } else {
+            waiting.add(new PendingFlush(table, isDone, context.nowNanos() + waitNanos, then));
+        }
+    }
+
+    /**
+     * @param status that of an open epoch, or empty
+     */
+    void advance(Optional<ArchiveStatus> status) {
+        if (isInProgress()
+                && (isServed(status) || context.nowNanos() - beganNanos >= SERVED_NANOS_MAX)) {
+            ended = begun;
+        }
+        waiting.removeIf(this::releaseIfDone);
+        if (!isInProgress() && status.isPresent() && !isIdle()) {
+            waiting.forEach(pending -> wanted.add(pending.table()));
+            wanted.add(TableId.NONE);
+            tables = List.copyOf(wanted);
+            isForAll = areAllWanted || tables.size() > ArchiveOrders.REQUESTED_TABLES_MAX;
+            wanted.clear();
+            areAllWanted = false;
+            begun++;
+            beganNanos = context.nowNanos();
+            requestId = PartitionCall.idInTerm(term, begun);
+            served.clear();
+        }
+    }
+
+    private boolean releaseIfDone(PendingFlush pending) {
+        boolean isOver =
+                pending.isDone().getAsBoolean() || context.nowNanos() - pending.untilNanos() >= 0;
+        if (isOver) {
+            context.next(pending.then());
+        }
+        return isOver;
+    }
+
+    private boolean isServed(Optional<ArchiveStatus> status) {
+        boolean isServed = status.isPresent();
+        for (NodeId node : poll.reachableNodes()) {
+            poll.answerOf(node)
+                    .map(SpoolPoll.SpoolAnswer::report)
+                    .filter(report -> report.servedRequest() == requestId)
+                    .ifPresent(report -> served.putIfAbsent(node, report.uploads()));
+            List<Uploaded> uploads = served.get(node);
+            isServed =
+                    isServed
+                            && uploads != null
+                            && status.orElseThrow().manifest().hasCompacted(node, uploads);
+        }
+        return isServed;
+    }
+}

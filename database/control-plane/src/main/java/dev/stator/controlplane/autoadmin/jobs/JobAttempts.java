@@ -1,0 +1,119 @@
+package dev.stator.controlplane.autoadmin.jobs;
+
+import dev.stator.controlplane.autoadmin.records.JobList;
+import dev.stator.protocol.jobs.JobOrder;
+import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobWorker.Report;
+import dev.stator.protocol.jobs.JobWorker.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Counts the tenures that have begun a job and stored no progress. A job may end its process before
+ * any handler runs, so the count rises before the worker begins. It falls back while the job waits,
+ * and progress clears it.
+ *
+ * <p>The jobs beside such a job are counted too. So from {@link #ISOLATE_AFTER} on, jobs begin one
+ * after the other, the lowest count first.
+ */
+final class JobAttempts {
+    static final int MAX = 5;
+    static final String FAILURE =
+            "The job was begun "
+                    + MAX
+                    + " times, and each time its node stopped or lost the lead before the job made progress";
+
+    private static final int ISOLATE_AFTER = 2;
+
+    /** What this tenure knows of a job that it has begun. */
+    private static final class Attempt {
+        final int before;
+        final JobProgress from;
+        boolean isWaiting;
+        boolean hasProgressed;
+        boolean isCounted;
+        boolean isAssigned;
+
+        Attempt(int before, JobProgress from) {
+            this.before = before;
+            this.from = from;
+        }
+
+        int count() {
+            return hasProgressed ? 0 : isWaiting ? before : before + 1;
+        }
+    }
+
+    private final SortedMap<Long, Attempt> begun = new TreeMap<>();
+
+    /**
+     * Returns the orders that the worker may have, suspect ones first.
+     *
+     * @param isWriting whether the stored counts may be changing
+     */
+    List<JobOrder> admit(
+            List<JobOrder> wanted, Map<Long, Report> reports, JobList stored, boolean isWriting) {
+        begun.keySet().removeIf(id -> !stored.isRunning(id));
+        // A job without an order waits for something else than the worker.
+        begun.values().forEach(attempt -> attempt.isWaiting = true);
+        List<JobOrder> orders = new ArrayList<>();
+        for (JobOrder order : wanted) {
+            Attempt attempt = begun.get(order.id());
+            if (attempt == null) {
+                continue;
+            }
+            Report report =
+                    reports.getOrDefault(
+                            order.id(), new Report(order.id(), State.RUNNING, attempt.from, ""));
+            attempt.isWaiting = report.state() == State.WAITING;
+            attempt.hasProgressed |=
+                    report.state() == State.DONE || !report.progress().equals(attempt.from);
+            attempt.isCounted |= !isWriting && countOf(order.id(), stored) > attempt.before;
+            attempt.isAssigned |= attempt.isCounted;
+            if (attempt.isAssigned) {
+                boolean mayRun = attempt.hasProgressed || (attempt.isCounted && !attempt.isWaiting);
+                orders.add(
+                        attempt.count() > ISOLATE_AFTER ? 0 : orders.size(),
+                        new JobOrder(
+                                order.id(), order.accountId(), order.task(), order.from(), mayRun));
+            }
+        }
+        begun.values().forEach(attempt -> attempt.isCounted &= !attempt.isWaiting);
+        wanted.stream()
+                .filter(order -> !begun.containsKey(order.id()))
+                .sorted(Comparator.comparingInt(order -> countOf(order.id(), stored)))
+                .forEachOrdered(order -> begin(order, countOf(order.id(), stored)));
+        return orders;
+    }
+
+    private void begin(JobOrder order, int before) {
+        if (before < ISOLATE_AFTER
+                || (before < MAX
+                        && begun.values().stream()
+                                .noneMatch(other ->
+                                        !other.isWaiting && other.count() > ISOLATE_AFTER))) {
+            begun.put(order.id(), new Attempt(before, order.from()));
+        }
+    }
+
+    private static int countOf(long id, JobList stored) {
+        return stored.attempts().getOrDefault(id, 0);
+    }
+
+    boolean areExhausted(long id, JobList stored) {
+        return !begun.containsKey(id) && countOf(id, stored) >= MAX;
+    }
+
+    /** Returns the counts that the list should have. */
+    SortedMap<Long, Integer> counts(JobList list) {
+        SortedMap<Long, Integer> counts = new TreeMap<>(list.attempts());
+        begun.forEach((id, attempt) -> counts.put(id, attempt.count()));
+        counts.entrySet()
+                .removeIf(count -> count.getValue() == 0 || !list.isRunning(count.getKey()));
+        return counts;
+    }
+}

@@ -1,0 +1,115 @@
+package dev.stator.controlplane.autoadmin.placement;
+
+import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.model.admin.ControlCall.ListedEvent;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.replication.NodeId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Tracks how long each node has been away, and derives from that which are absent or given up. */
+final class NodeLiveness implements SuccessorSelector.NodeStates {
+    private final AdminContext context;
+    private final Map<NodeId, Long> downSinceNanos = new HashMap<>();
+
+    /** The nodes that have been away long enough to get stand-ins. */
+    private final Set<NodeId> failedOver = new HashSet<>();
+
+    /** The nodes that are not drained, as of {@link #stayingVersion}. The set is never iterated. */
+    private final Set<NodeId> staying = new HashSet<>();
+
+    private long stayingVersion = -1;
+
+    NodeLiveness(AdminContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Takes over the failure detector's verdicts and notes changes in the journal. It is called
+     * with every tick.
+     *
+     * @return whether a node has become {@linkplain #needsFailover absent} since the last call
+     */
+    boolean update() {
+        downSinceNanos
+                .keySet()
+                .removeIf(node ->
+                        !staying().contains(node)
+                                && context.records().nodes().find(node).isEmpty());
+        for (ClusterNode node : all()) {
+            if (context.failures().isDown(node.node())) {
+                if (downSinceNanos.putIfAbsent(node.node(), context.nowNanos()) == null) {
+                    context.eventLog().log(ListedEvent.ofNodeDown(node.name()));
+                }
+            } else if (downSinceNanos.remove(node.node()) != null) {
+                context.eventLog().log("node '%s' is back".formatted(node.name()));
+            }
+        }
+        failedOver.removeIf(node -> !needsFailover(node));
+        return failedOver.addAll(
+                downSinceNanos.keySet().stream().filter(this::needsFailover).toList());
+    }
+
+    @Override
+    public List<ClusterNode> all() {
+        return context.records().nodes().nodes();
+    }
+
+    @Override
+    public boolean isDown(NodeId node) {
+        return downSinceNanos.containsKey(node);
+    }
+
+    private boolean isDownFor(NodeId node, long nanos) {
+        Long since = downSinceNanos.get(node);
+        return since != null && context.nowNanos() - since >= nanos;
+    }
+
+    @Override
+    public boolean isDeadOrDrained(NodeId node) {
+        return !staying().contains(node) || isDownFor(node, context.periods().replaceAfterNanos());
+    }
+
+    /**
+     * Caches the set for each list of nodes, because it is needed for every member of every group.
+     */
+    private Set<NodeId> staying() {
+        NodeList nodes = context.records().nodes();
+        if (nodes.version() != stayingVersion) {
+            stayingVersion = nodes.version();
+            staying.clear();
+            nodes.nodes().stream()
+                    .filter(node -> !node.isDraining())
+                    .forEach(node -> staying.add(node.node()));
+        }
+        return staying;
+    }
+
+    @Override
+    public String replacementReason(NodeId node) {
+        return context.records().nodes().find(node).filter(ClusterNode::isDraining).isPresent()
+                ? isDown(node) ? "an operator has given it up" : "it is drained"
+                : "it has been down for long";
+    }
+
+    @Override
+    public String name(NodeId node) {
+        return context.name(node);
+    }
+
+    /** A node that is given up is absent as soon as it is away. */
+    @Override
+    public boolean needsFailover(NodeId node) {
+        return isDownFor(
+                node, isDeadOrDrained(node) ? 0 : context.periods().logReplicaAfterNanos());
+    }
+
+    @Override
+    public boolean mayHost(NodeId node) {
+        return !isDown(node) && !isDeadOrDrained(node);
+    }
+}

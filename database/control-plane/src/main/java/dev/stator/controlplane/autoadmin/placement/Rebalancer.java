@@ -1,0 +1,208 @@
+package dev.stator.controlplane.autoadmin.placement;
+
+import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses replicas to move between healthy nodes of one zone: first off a full disk, otherwise from
+ * a node with many replicas to a node with few.
+ *
+ * <p>No move undoes another. A move for balance makes the counts more even, and never leaves the
+ * target nearly full and fuller than the source. A move for space goes only to a node with room,
+ * and its source receives no replica for a while. A busy node delays moves but causes none.
+ */
+final class Rebalancer {
+    /** The pause between two moves off one full disk. A store frees space only when it compacts. */
+    static final long SHED_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** After a move for space, the source receives no replica for balance for this long. */
+    static final long COOLDOWN_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /**
+     * How many pairs of nodes one plan examines. Each pair costs a pass over the groups of its
+     * source.
+     */
+    private static final int PAIRS_MAX = 8;
+
+    private final Map<NodeId, Long> shedAtNanos = new HashMap<>();
+
+    /**
+     * A group as its leader has reported it.
+     *
+     * @param sizeBytes the size of its items when they were last counted
+     */
+    record SizedGroup(GroupId id, List<Member> members, long sizeBytes) {
+        /**
+         * Returns whether the source is a member, the target is not, and all members store items.
+         */
+        boolean mayMove(NodeId from, NodeId to) {
+            return members.stream().anyMatch(member -> member.node().equals(from))
+                    && members.stream()
+                            .allMatch(member ->
+                                    member.role() == Member.Role.STORAGE
+                                            && !member.node().equals(to));
+        }
+    }
+
+    /** The move of one replica to another node. */
+    record ReplicaMove(SizedGroup group, NodeId from, NodeId to, boolean isForSpace) {
+        List<Member> members() {
+            return group.members().stream()
+                    .map(member ->
+                            member.node().equals(from) ? new Member(to, member.role()) : member)
+                    .toList();
+        }
+    }
+
+    /**
+     * The state of the cluster on which one plan is based.
+     *
+     * @param groupsOn returns the groups of a node, in the order in which they should move
+     */
+    record ClusterView(
+            SuccessorSelector.NodeStates nodes,
+            FreeCapacity freeCapacity,
+            ReplicaCounts load,
+            Function<NodeId, Stream<SizedGroup>> groupsOn) {}
+
+    /** Returns the next moves, which may run together. It counts them into the view's load. */
+    List<ReplicaMove> plan(ClusterView view, long nowNanos) {
+        shedAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= COOLDOWN_NANOS);
+        List<ClusterNode> eligible = eligible(view);
+        Optional<ReplicaMove> shed = shed(view, eligible, nowNanos);
+        shed.ifPresent(move -> shedAtNanos.put(move.from(), nowNanos));
+        return shed.map(List::of).orElseGet(() -> evenOut(view, eligible));
+    }
+
+    /**
+     * Returns the nodes that may give and receive replicas, those with the fewest first. It leaves
+     * out every zone in which a node with replicas is away, because the counts there change again
+     * when that node returns or is replaced.
+     */
+    private static List<ClusterNode> eligible(ClusterView view) {
+        List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, view.nodes().all());
+        List<String> degradedZones =
+                storing.stream()
+                        .filter(node ->
+                                view.nodes().isDown(node.node()) && view.load().of(node.node()) > 0)
+                        .map(ClusterNode::zone)
+                        .toList();
+        return storing.stream()
+                .filter(node -> !degradedZones.contains(node.zone()))
+                .filter(node ->
+                        view.nodes().mayHost(node.node())
+                                && view.freeCapacity().isKnown(node.node()))
+                .sorted(view.load().fewestFirst(storing))
+                .toList();
+    }
+
+    private Optional<ReplicaMove> shed(
+            ClusterView view, List<ClusterNode> eligible, long nowNanos) {
+        return pairs(eligible, from -> view.freeCapacity().isFull(from.node()))
+                .filter(pair -> view.freeCapacity().hasFreeSpace(pair.to(), 0))
+                .filter(pair ->
+                        !shedAtNanos.containsKey(pair.from())
+                                || nowNanos - shedAtNanos.get(pair.from()) >= SHED_INTERVAL_NANOS)
+                .filter(pair -> view.load().of(pair.from()) > 0)
+                .sorted(Comparator.comparing(pair -> view.freeCapacity().pressure(pair.to())))
+                .limit(PAIRS_MAX)
+                .flatMap(pair -> largest(view, pair).stream())
+                .findFirst();
+    }
+
+    private static Optional<ReplicaMove> largest(ClusterView view, NodePair pair) {
+        return view.groupsOn()
+                .apply(pair.from())
+                .filter(group ->
+                        group.mayMove(pair.from(), pair.to())
+                                && view.freeCapacity().hasFreeSpace(pair.to(), group.sizeBytes()))
+                .max(Comparator.comparingLong(SizedGroup::sizeBytes))
+                .map(group -> new ReplicaMove(group, pair.from(), pair.to(), true));
+    }
+
+    private List<ReplicaMove> evenOut(ClusterView view, List<ClusterNode> eligible) {
+        Map<String, Integer> fewest = new HashMap<>();
+        eligible.forEach(node -> fewest.putIfAbsent(node.zone(), view.load().of(node.node())));
+        List<NodePair> widest =
+                pairs(
+                                eligible,
+                                from ->
+                                        view.load().of(from.node())
+                                                > fewest.getOrDefault(from.zone(), 0) + 1)
+                        .filter(pair ->
+                                pair.isUneven(view.load()) && !shedAtNanos.containsKey(pair.to()))
+                        .filter(pair -> view.freeCapacity().mayRelieve(pair.to(), pair.from(), 0))
+                        .sorted(Comparator.comparingInt(pair -> -pair.gap(view.load())))
+                        .limit(PAIRS_MAX)
+                        .toList();
+        for (NodePair pair : widest) {
+            List<ReplicaMove> moves = evenOut(view, pair);
+            if (!moves.isEmpty()) {
+                return moves;
+            }
+        }
+        return List.of();
+    }
+
+    private static List<ReplicaMove> evenOut(ClusterView view, NodePair pair) {
+        List<ReplicaMove> moves = new ArrayList<>();
+        long bytes = 0;
+        Iterator<SizedGroup> groups = view.groupsOn().apply(pair.from()).iterator();
+        while (moves.size() < ReplicaMover.MOVES_MAX
+                && pair.isUneven(view.load())
+                && groups.hasNext()) {
+            SizedGroup group = groups.next();
+            if (group.mayMove(pair.from(), pair.to())
+                    && view.freeCapacity()
+                            .mayRelieve(pair.to(), pair.from(), bytes + group.sizeBytes())) {
+                moves.add(new ReplicaMove(group, pair.from(), pair.to(), false));
+                view.load().move(pair.from(), pair.to());
+                bytes += group.sizeBytes();
+            }
+        }
+        return moves;
+    }
+
+    /** Two nodes of one zone. */
+    private record NodePair(NodeId from, NodeId to) {
+        int gap(ReplicaCounts load) {
+            return load.of(from) - load.of(to);
+        }
+
+        /** Returns whether moving one replica would make the two counts more even. */
+        boolean isUneven(ReplicaCounts load) {
+            return gap(load) > 1;
+        }
+    }
+
+    /** Returns all pairs within a zone, in the order of their targets. */
+    private static Stream<NodePair> pairs(
+            List<ClusterNode> nodes, Predicate<ClusterNode> isSource) {
+        Map<String, List<ClusterNode>> sources =
+                nodes.reversed().stream()
+                        .filter(isSource)
+                        .collect(Collectors.groupingBy(ClusterNode::zone));
+        return nodes.stream()
+                .flatMap(to ->
+                        sources.getOrDefault(to.zone(), List.of()).stream()
+                                .filter(from -> !from.equals(to))
+                                .map(from -> new NodePair(from.node(), to.node())));
+    }
+}

@@ -1,0 +1,351 @@
+package dev.stator.controlplane.autoadmin.placement;
+
+import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
+import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.replication.Member;
+import dev.stator.replication.Member.Role;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides, one step at a time, which node takes the place of a member that is away or drained.
+ *
+ * <pre>
+ * STORAGE ──away for a while──► ABSENT, and a log replica stands in ──back──► STORAGE, and the log replica goes
+ *    │                             │ away for long, or only one member has the items
+ *    │ drained                     ▼
+ *    └──► another node         the log replica, or another node, gets the items
+ * </pre>
+ *
+ * A successor lies in a zone without another member. The criteria, the weightiest first: it has
+ * room, it is not in the rack of the node that is away, it is not busy, and it has the fewest
+ * replicas. Without a candidate nothing changes. Log replicas go to nodes with only the role log,
+ * if there are any; those nodes never get items.
+ *
+ * <p>A leader may take the vote from a member before its stand-in has one. If that change is not
+ * completed, the group first gets a third voter.
+ */
+final class SuccessorSelector {
+    private final NodeStates nodes;
+    private final boolean allowsLogReplicas;
+    private final ReplicaCounts load;
+    private final FreeCapacity freeCapacity;
+
+    /** The map is never iterated. */
+    private final Map<NodeId, ClusterNode> byId = new HashMap<>();
+
+    /** The nodes that may get replicas. */
+    private final List<ClusterNode> candidates;
+
+    /** The state of the nodes. */
+    interface NodeStates {
+        List<ClusterNode> all();
+
+        /**
+         * Returns whether the node's replicas must move for good: it is drained, or away for long.
+         */
+        boolean isDeadOrDrained(NodeId node);
+
+        /** Returns whether the node does not answer, however briefly. */
+        boolean isDown(NodeId node);
+
+        /**
+         * Returns whether the node has been away long enough to get stand-ins. It may still return.
+         */
+        boolean needsFailover(NodeId node);
+
+        /** Returns whether the node may get replicas: it is neither away nor given up. */
+        boolean mayHost(NodeId node);
+
+        /** Returns why the node is given up, as operators see it. */
+        default String replacementReason(NodeId node) {
+            return "it is gone";
+        }
+
+        default String name(NodeId node) {
+            return node.toString();
+        }
+    }
+
+    /**
+     * A change of a group's members.
+     *
+     * @param reason the cause, as operators see it
+     */
+    record MemberChange(List<Member> members, String reason) {}
+
+    /**
+     * @param allowsLogReplicas whether the feature level allows log replicas
+     */
+    SuccessorSelector(
+            NodeStates nodes,
+            boolean allowsLogReplicas,
+            ReplicaCounts load,
+            FreeCapacity freeCapacity) {
+        this.nodes = nodes;
+        this.allowsLogReplicas = allowsLogReplicas;
+        this.load = load;
+        this.freeCapacity = freeCapacity;
+        nodes.all().forEach(node -> byId.put(node.node(), node));
+        candidates = nodes.all().stream().filter(node -> nodes.mayHost(node.node())).toList();
+    }
+
+    /** Returns the next change of a group's members; empty if it needs none. */
+    Optional<MemberChange> next(List<Member> current) {
+        return restoreThirdVoter(current)
+                .or(() -> addLogReplica(current))
+                .or(() -> endFailover(current))
+                .or(() -> replaceMember(current))
+                .or(() -> isStoredOnce(current) ? promoteLogReplica(current) : Optional.empty());
+    }
+
+    private static boolean lacksVoter(List<Member> current) {
+        return current.stream().filter(Member::votes).count() < Placement.REPLICAS;
+    }
+
+    /** Gives a missing vote to an absent member that has returned, or else to another node. */
+    private Optional<MemberChange> restoreThirdVoter(List<Member> current) {
+        if (!allowsLogReplicas || !lacksVoter(current)) {
+            return Optional.empty();
+        }
+        List<Member> wanted = new ArrayList<>(current);
+        Optional<Member> unreplaced =
+                downMembers(current).stream()
+                        .filter(down ->
+                                logReplicaFor(down, current)
+                                        .filter(member -> zone(member).equals(zone(down)))
+                                        .isEmpty())
+                        .findFirst();
+        if (unreplaced.isPresent() && nodes.mayHost(unreplaced.get().node())) {
+            NodeId back = unreplaced.get().node();
+            wanted.set(wanted.indexOf(unreplaced.get()), new Member(back, Role.STORAGE));
+            return Optional.of(
+                    new MemberChange(wanted, "node '%s' is back".formatted(nodes.name(back))));
+        }
+        Role role = unreplaced.isPresent() ? Role.LOG : Role.STORAGE;
+        List<Member> voters = current.stream().filter(Member::votes).toList();
+        return fittest(voters, role, current, unreplaced)
+                .map(node -> {
+                    wanted.add(voters.size(), new Member(node, role));
+                    return new MemberChange(wanted, "a third member gets a vote");
+                });
+    }
+
+    /** Restores an absent member that has returned, or removes one that is given up. */
+    private Optional<MemberChange> endFailover(List<Member> current) {
+        for (Member down : downMembers(current)) {
+            boolean isBack = nodes.mayHost(down.node());
+            if (isBack || nodes.isDeadOrDrained(down.node())) {
+                Optional<Member> logReplica = logReplicaFor(down, current);
+                Optional<NodeId> next =
+                        isBack
+                                ? Optional.of(down.node())
+                                : logReplica.flatMap(member -> storageNodeFor(member, current));
+                if (logReplica.isEmpty() ? !lacksVoter(current) : next.isPresent()) {
+                    String name = nodes.name(down.node());
+                    return Optional.of(
+                            new MemberChange(
+                                    without(down, logReplica, next, current),
+                                    isBack
+                                            ? "node '%s' is back, and the log replica goes"
+                                                    .formatted(name)
+                                            : "a storage replica takes the place of the log replica for node '%s': %s"
+                                                    .formatted(
+                                                            name,
+                                                            nodes.replacementReason(down.node()))));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Adds a stand-in. This precedes every step that copies items: a stand-in votes within seconds,
+     * and a node that has lost its disk is not refilled while a voter is silent. The last storage
+     * member gets none, since nobody could lead afterwards.
+     */
+    private Optional<MemberChange> addLogReplica(List<Member> current) {
+        return current.stream()
+                .filter(this::needsLogReplica)
+                .flatMap(member -> replaceMember(current, member, false).stream())
+                .filter(change ->
+                        change.members().stream().anyMatch(member -> member.role() == Role.STORAGE))
+                .findFirst();
+    }
+
+    boolean needsLogReplica(Member member) {
+        return allowsLogReplicas && member.votes() && nodes.needsFailover(member.node());
+    }
+
+    private Optional<MemberChange> replaceMember(List<Member> current) {
+        return current.stream()
+                .filter(member ->
+                        member.votes()
+                                && nodes.isDeadOrDrained(member.node())
+                                && !needsLogReplica(member))
+                .flatMap(member -> replaceMember(current, member, true).stream())
+                .findFirst();
+    }
+
+    private Optional<MemberChange> replaceMember(
+            List<Member> current, Member gone, boolean isDeadOrDrained) {
+        Role role = isDeadOrDrained ? gone.role() : Role.LOG;
+        Optional<NodeId> successor = successor(gone, role, current);
+        if (successor.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Member> wanted = new ArrayList<>(current);
+        wanted.set(current.indexOf(gone), new Member(successor.get(), role));
+        if (!isDeadOrDrained && gone.role() == Role.STORAGE) {
+            wanted.add(new Member(gone.node(), Role.ABSENT));
+        }
+        String node = nodes.name(gone.node());
+        return Optional.of(
+                new MemberChange(
+                        wanted,
+                        isDeadOrDrained
+                                ? "the replica on node '%s' moves to another one: %s"
+                                        .formatted(node, nodes.replacementReason(gone.node()))
+                                : "a log replica stands in for the one on node '%s', which is down"
+                                        .formatted(node)));
+    }
+
+    /**
+     * Returns whether only one reachable member has the items, so one more failure would lose them.
+     */
+    private boolean isStoredOnce(List<Member> current) {
+        return current.stream()
+                        .filter(member -> member.role() == Role.STORAGE)
+                        .filter(member -> !nodes.needsFailover(member.node()))
+                        .count()
+                == 1;
+    }
+
+    /** Turns a stand-in into a storage replica, although the absent member may still return. */
+    private Optional<MemberChange> promoteLogReplica(List<Member> current) {
+        for (Member down : downMembers(current)) {
+            Optional<Member> logReplica = logReplicaFor(down, current);
+            Optional<NodeId> next =
+                    logReplica
+                            .flatMap(member -> storageNodeFor(member, current))
+                            .filter(nodes::mayHost);
+            if (next.isPresent()) {
+                return Optional.of(
+                        new MemberChange(
+                                without(down, logReplica, next, current),
+                                "a storage replica takes the place of the log replica for node '%s': only one node has the items"
+                                        .formatted(nodes.name(down.node()))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<Member> downMembers(List<Member> current) {
+        return current.stream().filter(member -> member.role() == Role.ABSENT).toList();
+    }
+
+    /** Returns the members without the absent one, and with a storage replica for its stand-in. */
+    private static List<Member> without(
+            Member down, Optional<Member> logReplica, Optional<NodeId> next, List<Member> current) {
+        List<Member> wanted = new ArrayList<>(current);
+        wanted.remove(down);
+        logReplica.ifPresent(member ->
+                wanted.set(wanted.indexOf(member), new Member(next.orElseThrow(), Role.STORAGE)));
+        return wanted;
+    }
+
+    /**
+     * Returns the log replica that stands in for an absent member: the one in its zone, so that no
+     * two members share a zone; otherwise one that is in no absent member's zone.
+     */
+    private Optional<Member> logReplicaFor(Member down, List<Member> current) {
+        List<Member> logReplicas =
+                current.stream().filter(member -> member.role() == Role.LOG).toList();
+        return logReplicas.stream()
+                .filter(member -> zone(member).equals(zone(down)))
+                .findFirst()
+                .or(() ->
+                        logReplicas.stream()
+                                .filter(member ->
+                                        downMembers(current).stream()
+                                                .noneMatch(
+                                                        other -> zone(other).equals(zone(member))))
+                                .findFirst());
+    }
+
+    private Optional<ClusterNode> find(NodeId node) {
+        return Optional.ofNullable(byId.get(node));
+    }
+
+    private Optional<String> zone(Member member) {
+        return find(member.node()).map(ClusterNode::zone);
+    }
+
+    /**
+     * Returns the node that gets the items in place of a stand-in. That is the stand-in's own node,
+     * unless it is absent, given up, without the role storage, or nearly full.
+     */
+    private Optional<NodeId> storageNodeFor(Member logReplica, List<Member> current) {
+        NodeId node = logReplica.node();
+        boolean mayStore = find(node).filter(known -> known.has(NodeRole.STORAGE)).isPresent();
+        if (nodes.needsFailover(node) || nodes.isDeadOrDrained(node) || !mayStore) {
+            return successor(logReplica, Role.STORAGE, current);
+        }
+        return freeCapacity.hasFreeSpace(node, 0)
+                ? Optional.of(node)
+                : successor(logReplica, Role.STORAGE, current)
+                        .filter(other -> freeCapacity.hasFreeSpace(other, 0))
+                        .or(() -> Optional.of(node));
+    }
+
+    /**
+     * Returns the node that takes a member's place. A log replica may share the zone of an absent
+     * member.
+     *
+     * @param role the role that the successor gets
+     */
+    private Optional<NodeId> successor(Member gone, Role role, List<Member> current) {
+        List<Member> staying =
+                current.stream()
+                        .filter(member -> !member.equals(gone))
+                        .filter(member -> member.votes() || gone.role() == Role.STORAGE)
+                        .toList();
+        return fittest(staying, role, current, Optional.of(gone));
+    }
+
+    /** Returns the fittest node that is not a member and shares no zone with a staying member. */
+    private Optional<NodeId> fittest(
+            List<Member> staying, Role role, List<Member> current, Optional<Member> gone) {
+        List<String> zones = staying.stream().flatMap(member -> zone(member).stream()).toList();
+        List<NodeId> members = current.stream().map(Member::node).toList();
+        List<ClusterNode> free =
+                candidates.stream()
+                        .filter(node ->
+                                !zones.contains(node.zone()) && !members.contains(node.node()))
+                        .toList();
+        List<ClusterNode> forLogs =
+                role == Role.LOG ? NodeList.with(NodeRole.LOG, free) : List.of();
+        Optional<NodeId> successor =
+                (forLogs.isEmpty() ? NodeList.with(NodeRole.STORAGE, free) : forLogs)
+                        .stream().min(fittestFirst(gone)).map(ClusterNode::node);
+        successor.ifPresent(load::add);
+        return successor;
+    }
+
+    private Comparator<ClusterNode> fittestFirst(Optional<Member> gone) {
+        Optional<ClusterNode> failed =
+                gone.map(Member::node).filter(nodes::isDown).flatMap(this::find);
+        return Comparator.<ClusterNode, Boolean>comparing(
+                        node -> !freeCapacity.hasFreeSpace(node.node(), 0))
+                .thenComparing(node -> failed.filter(node::sharesRackWith).isPresent())
+                .thenComparing(node -> freeCapacity.pressure(node.node()))
+                .thenComparing(load.fewestFirst(nodes.all()));
+    }
+}

@@ -1,0 +1,17 @@
+package dev.stator.interchange.json;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** The strings that the service takes for a truth value, in any case. */
+public final class BooleanStrings {
+    private BooleanStrings() {}
+
+    public static Optional<Boolean> valueOf(String word) {
+        return switch (word.toLowerCase(Locale.ROOT)) {
+            case "true", "t", "yes", "y", "1" -> Optional.of(true);
+            case "false", "f", "no", "n", "0" -> Optional.of(false);
+            default -> Optional.empty();
+        };
+    }
+}

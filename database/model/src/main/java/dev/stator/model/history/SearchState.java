@@ -1,0 +1,23 @@
+package dev.stator.model.history;
+
+import java.util.BitSet;
+
+/**
+ * What may be at one moment of a history.
+ *
+ * @param effective the calls under way that have taken effect; never changed
+ */
+record SearchState(ItemImage image, BitSet effective) {
+
+    SearchState with(int operation, ItemImage after) {
+        BitSet more = (BitSet) effective.clone();
+        more.set(operation);
+        return new SearchState(after, more);
+    }
+
+    SearchState without(int operation) {
+        BitSet fewer = (BitSet) effective.clone();
+        fewer.clear(operation);
+        return new SearchState(image, fewer);
+    }
+}

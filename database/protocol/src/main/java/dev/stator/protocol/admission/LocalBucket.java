@@ -1,0 +1,363 @@
+package dev.stator.protocol.admission;
+
+import dev.stator.model.error.ThrottlingReason.Limit;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.Throughput;
+import dev.stator.protocol.messages.TokenMessage.BucketId;
+import dev.stator.protocol.messages.TokenMessage.Grant;
+import dev.stator.protocol.messages.TokenMessage.LastGrant;
+import dev.stator.protocol.messages.TokenMessage.Terms;
+import dev.stator.protocol.messages.TokenMessage.TokenClaim;
+import dev.stator.protocol.messages.TokenMessage.Usage;
+import dev.stator.protocol.messages.TokenMessage.WantedTokens;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tokens that one router holds of one bucket of GAC.
+ *
+ * <p>A request is {@linkplain #offer offered}, then {@linkplain #examine examined}. If it is
+ * admitted, its least cost is {@linkplain #take taken}; the answer {@linkplain #settle settles} the
+ * difference. The allowance claims more before it runs out. When it is empty all the same:
+ *
+ * <ul>
+ *   <li>If GAC has just said that tokens are scarce, it throttles until its pause is over.
+ *   <li>If {@link #FAILURES_MAX} claims in a row got no answer, it refills itself with its last
+ *       share of the rate, until a grant comes.
+ *   <li>Otherwise requests wait for the next grant.
+ * </ul>
+ */
+public final class LocalBucket {
+    /** Tokens expire so long after they were claimed. */
+    static final long TOKEN_NANOS = 2 * LocalBuckets.REFRESH_NANOS;
+
+    static final int FAILURES_MAX = 3;
+
+    /** What a router that has no share takes of the rate while no GAC node answers. */
+    static final double DEFAULT_SHARE = 1.0 / 16;
+
+    /** A bucket holds at least the refill of this time, so that uneven traffic passes. */
+    static final int BURST_SECONDS_MIN = 2;
+
+    /** A router wants tokens for this time at its demand, which outlasts a refresh. */
+    private static final double PREFETCH_SECONDS = 3;
+
+    /** It claims early when less than this part of what it wanted is left. */
+    private static final double LOW_WATER = 0.25;
+
+    /** The weight of one request in the mean cost. */
+    private static final double COST_WEIGHT = 0.125;
+
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** What is to be done with a request. */
+    public enum Verdict {
+        ADMIT,
+        THROTTLE,
+        WAIT
+    }
+
+    private final Consumer<LocalBucket> claimSoon;
+    private Spec spec;
+
+    /** Negative where requests have cost more than there was. */
+    private double balanceUnits;
+
+    private long expiresAtNanos;
+    private double lowWaterUnits = Double.MIN_VALUE;
+
+    /** Since the last claim that was answered or is under way. */
+    private double spentUnits;
+
+    private final RecentRate demand;
+    private final RecentRate consumed;
+    private double requestUnits = 1;
+    private long usedAtNanos;
+
+    /** Whether the next claim says that the nodes have no room, and whether the last one did. */
+    private boolean isOverloaded;
+
+    private boolean wasOverloaded;
+
+    /** Whether a claim is about to be sent, or waits for its answer. */
+    private boolean isClaiming;
+
+    private long claimedAtNanos;
+    private long pausedUntilNanos;
+    private int failures;
+
+    private Optional<NodeId> grantedBy = Optional.empty();
+    private double globalUnits;
+    private long globalAtNanos;
+    private boolean isScarce;
+    private double share;
+
+    /** Null while GAC answers. */
+    private @Nullable TokenBucket fallback;
+
+    /** Bounded by the calls that a router has in flight. */
+    private List<Runnable> waiting = new ArrayList<>(0);
+
+    private double waitingUnits;
+
+    /** Names the bucket and says what it is like at present. */
+    public record Spec(TableDescriptor table, BucketId bucket, RateLimit limit) {
+        public static Spec of(Throttling throttling, TableDescriptor table, BucketId bucket) {
+            Throughput throughput = table.settings().billing().throughput();
+            for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+                if (index.placement().id().equals(bucket.owner())) {
+                    throughput = index.throughput();
+                }
+            }
+            return new Spec(
+                    table, bucket, RateLimit.of(throttling, table, throughput, bucket.access()));
+        }
+    }
+
+    /**
+     * @param ageMillis of the table, which has no more unused capacity than it has had time for
+     */
+    LocalBucket(Spec spec, long ageMillis, long nowNanos, Consumer<LocalBucket> claimSoon) {
+        this.spec = spec;
+        this.claimSoon = claimSoon;
+        this.demand = new RecentRate(nowNanos);
+        this.consumed = new RecentRate(nowNanos);
+        this.globalUnits = limit().unitsPerSecond() * Math.max(BURST_SECONDS_MIN, ageMillis / 1e3);
+        this.globalAtNanos = nowNanos;
+        this.usedAtNanos = nowNanos;
+        this.expiresAtNanos = nowNanos;
+        this.pausedUntilNanos = nowNanos;
+    }
+
+    public Spec spec() {
+        return spec;
+    }
+
+    private RateLimit limit() {
+        return spec.limit();
+    }
+
+    void update(Spec present, long nowNanos) {
+        boolean changes = present.limit().unitsPerSecond() != limit().unitsPerSecond();
+        spec = present;
+        if (changes && fallback != null) {
+            fallback.resize(sharedRate(), Math.max(1, sharedRate()), nowNanos);
+        }
+    }
+
+    /** Takes a limit that has changed without a request. GAC believes only an allowance in use. */
+    public void onLimitChanged(Spec present, long nowNanos) {
+        if (!present.limit().equals(limit()) && present.limit().unitsPerSecond() > 0) {
+            update(present, nowNanos);
+            usedAtNanos = nowNanos;
+            claim();
+        }
+    }
+
+    /** Returns the mean cost of the latest requests. */
+    public double requestUnits() {
+        return requestUnits;
+    }
+
+    /** Counts a request as demand, and claims tokens if they run low. */
+    public void offer(double leastUnits, long nowNanos) {
+        if (isIdle(nowNanos)) {
+            demand.estimate(nowNanos); // Else the request would be spread over the idle time.
+        }
+        usedAtNanos = nowNanos;
+        demand.add(leastUnits);
+        if (balanceUnits > 0 && nowNanos - expiresAtNanos >= 0) {
+            balanceUnits = 0;
+        }
+        if (balanceUnits < lowWaterUnits && fallback == null && !isPaused(nowNanos)) {
+            claim();
+        }
+    }
+
+    /** Decides about a request that was offered. Claims tokens if it says to wait. */
+    public Verdict examine(long nowNanos) {
+        if (balanceUnits > 0) {
+            return Verdict.ADMIT;
+        }
+        if (fallback != null) {
+            return fallback.admits(nowNanos) ? Verdict.ADMIT : Verdict.THROTTLE;
+        }
+        if (isScarce && isPaused(nowNanos)) {
+            return Verdict.THROTTLE;
+        }
+        claim();
+        return Verdict.WAIT;
+    }
+
+    /** Runs the task when the claim has ended. The request is then to be examined again. */
+    public void await(double leastUnits, Runnable then) {
+        waiting.add(then);
+        waitingUnits += leastUnits;
+    }
+
+    /** Takes the least cost of a request that is admitted. */
+    public void take(double units, long nowNanos) {
+        consumed.add(units);
+        if (fallback == null) {
+            balanceUnits -= units;
+            spentUnits += units;
+            return;
+        }
+        double ofGrant = Math.clamp(units, 0, Math.max(0, balanceUnits));
+        balanceUnits -= ofGrant;
+        fallback.credit(ofGrant - units, nowNanos);
+    }
+
+    /** Gives back what was taken for a request that has cost nothing, since it was not served. */
+    public void refund(double takenUnits, long nowNanos) {
+        take(-takenUnits, nowNanos);
+    }
+
+    /** Corrects what was taken for a request to what it has cost. */
+    public void settle(double takenUnits, double costUnits, long nowNanos) {
+        take(costUnits - takenUnits, nowNanos);
+        demand.add(costUnits - takenUnits);
+        requestUnits += (costUnits - requestUnits) * COST_WEIGHT;
+    }
+
+    /** Counts a throttled request as what it would probably have cost. */
+    public void throttled(double leastUnits) {
+        demand.add(Math.max(0, requestUnits - leastUnits));
+    }
+
+    /** The nodes have no room. GAC is told, and withholds the burst. */
+    public void onOverload(long nowNanos) {
+        isOverloaded = true;
+        if (!wasOverloaded && fallback == null && !isPaused(nowNanos)) {
+            claim();
+        }
+    }
+
+    /** Returns the most that the bucket can hold now, by what GAC said last. */
+    private double burstUnits(long nowNanos) {
+        double seconds = fallback == null ? (nowNanos - globalAtNanos) / NANOS_PER_SECOND : 0;
+        return Math.min(capacityUnits(), globalUnits + limit().unitsPerSecond() * seconds);
+    }
+
+    private double capacityUnits() {
+        double seconds = Math.max(BURST_SECONDS_MIN, limit().burstSeconds());
+        return limit().unitsPerSecond() * seconds;
+    }
+
+    private boolean isPaused(long nowNanos) {
+        return pausedUntilNanos - nowNanos > 0;
+    }
+
+    boolean isIdle(long nowNanos) {
+        return nowNanos - usedAtNanos >= LocalBuckets.REFRESH_NANOS && waiting.isEmpty();
+    }
+
+    private void claim() {
+        if (!isClaiming) {
+            isClaiming = true;
+            claimSoon.accept(this);
+        }
+    }
+
+    /**
+     * Renews the tokens of an allowance in use, and gives back those of an idle one. An idle one
+     * goes on asking until the bucket is full, so that the router can tell how much it holds.
+     */
+    void refresh(long nowNanos) {
+        boolean isSettled = fallback == null && balanceUnits <= 0 && spentUnits == 0;
+        if (!isIdle(nowNanos) || !isSettled || globalUnits < capacityUnits()) {
+            claim();
+        }
+    }
+
+    /** Returns whether the allowance can be dropped without a loss. */
+    boolean isEvictable(long nowNanos) {
+        long burstNanos = TimeUnit.SECONDS.toNanos(limit().burstSeconds());
+        return !isClaiming && nowNanos - usedAtNanos > LocalBuckets.KEPT_NANOS + burstNanos;
+    }
+
+    /** Returns the claim to send now. It ends by {@link #granted} or {@link #unanswered}. */
+    TokenClaim newClaim(long nowNanos) {
+        double demandPerSecond = demand.estimate(nowNanos);
+        double least = Math.max(1, requestUnits);
+        double wanted = Math.max(least, demandPerSecond * PREFETCH_SECONDS + waitingUnits);
+        if (isIdle(nowNanos)) {
+            wanted = 0;
+            balanceUnits = Math.min(0, balanceUnits);
+        }
+        TokenClaim claim =
+                new TokenClaim(
+                        spec.bucket(),
+                        new Terms(
+                                (double) limit().unitsPerSecond(),
+                                capacityUnits(),
+                                limit().cause() == Limit.KEY_RANGE),
+                        new LastGrant(grantedBy, burstUnits(nowNanos)),
+                        new Usage(
+                                spentUnits,
+                                demandPerSecond,
+                                consumed.estimate(nowNanos),
+                                isOverloaded),
+                        new WantedTokens(wanted, waitingUnits, least));
+        spentUnits = 0;
+        wasOverloaded = isOverloaded;
+        isOverloaded = false;
+        claimedAtNanos = nowNanos;
+        return claim;
+    }
+
+    /**
+     * @param pauseNanos for how long the allowance does not claim early
+     */
+    void granted(NodeId from, TokenClaim claim, Grant grant, long nowNanos, long pauseNanos) {
+        isClaiming = false;
+        failures = 0;
+        fallback = null;
+        balanceUnits = grant.units() - spentUnits;
+        expiresAtNanos = claimedAtNanos + TOKEN_NANOS;
+        lowWaterUnits = Math.max(Double.MIN_VALUE, claim.want().units() * LOW_WATER);
+        pausedUntilNanos = claim.isIdle() ? nowNanos : nowNanos + pauseNanos;
+        grantedBy = Optional.of(from);
+        globalUnits = grant.balanceUnits();
+        globalAtNanos = claimedAtNanos;
+        isScarce = grant.isScarce();
+        share = grant.share();
+        wake();
+    }
+
+    /** The claim is repeated at the next node, or the allowance goes on with its last share. */
+    void unanswered(TokenClaim claim, long nowNanos) {
+        isClaiming = false;
+        failures = Math.min(failures + 1, FAILURES_MAX);
+        if (failures < FAILURES_MAX) {
+            spentUnits += claim.usage().spentUnits();
+            claim();
+        } else if (fallback == null) {
+            globalUnits = burstUnits(nowNanos);
+            fallback = new TokenBucket(sharedRate(), Math.max(1, sharedRate()), nowNanos);
+            fallback.debit(Math.max(0, -balanceUnits), nowNanos);
+            balanceUnits = Math.max(0, balanceUnits);
+            spentUnits = 0;
+            wake();
+        }
+    }
+
+    private double sharedRate() {
+        return limit().unitsPerSecond() * (share > 0 ? share : DEFAULT_SHARE);
+    }
+
+    private void wake() {
+        if (!waiting.isEmpty()) {
+            List<Runnable> woken = waiting;
+            waiting = new ArrayList<>(0);
+            waitingUnits = 0;
+            woken.forEach(Runnable::run);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.stator.protocol.admission;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes background work yield to clients, by a pause after each step. Without clients there is no
+ * pause. With busy clients the work keeps its least part of the time. In between, the pause grows
+ * with the square of the load.
+ */
+public final class Pacer {
+    /** A step that costs more than this can pay for gets more than the least part. */
+    static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    private final int slowdownMax;
+
+    /** The cost that no pause has paid for yet. */
+    private double unpaidNanos;
+
+    private long paidAtNanos;
+
+    /**
+     * @param slowdownMax with busy clients the work gets one in so many parts of the time
+     */
+    public Pacer(int slowdownMax) {
+        this.slowdownMax = slowdownMax;
+    }
+
+    /** A step that has just ended has cost so much. */
+    public void spent(long costNanos, long nowNanos) {
+        unpaidNanos =
+                Math.min(unpaidNanos + costNanos, (double) PAUSE_NANOS_MAX / (slowdownMax - 1));
+        paidAtNanos = nowNanos;
+    }
+
+    /**
+     * Returns the time until the next step may begin; zero for now. A pause ends early if the load
+     * falls.
+     *
+     * @param load how busy clients keep the node, from 0 to 1
+     */
+    public long pauseNanos(double load, long nowNanos) {
+        double pausePerCost = (slowdownMax - 1) * load * load;
+        double leftNanos =
+                unpaidNanos == 0
+                        ? 0
+                        : Math.max(0, unpaidNanos * pausePerCost - (nowNanos - paidAtNanos));
+        unpaidNanos = leftNanos == 0 ? 0 : leftNanos / pausePerCost;
+        paidAtNanos = nowNanos;
+        return (long) leftNanos;
+    }
+}

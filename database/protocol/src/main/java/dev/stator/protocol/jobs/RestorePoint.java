@@ -1,0 +1,25 @@
+package dev.stator.protocol.jobs;
+
+import dev.stator.generator.Signed;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.TableId;
+import java.util.Optional;
+
+/**
+ * A table as one epoch of an archive has it at a moment.
+ *
+ * @param old empty for the cluster's own archive
+ * @param atMicros the highest timestamp that is included
+ */
+public record RestorePoint(
+        Optional<OldEpoch> old, @Signed long epoch, TableId table, @Signed long atMicros) {
+
+    /** A moment of the cluster's own archive. */
+    public RestorePoint(long epoch, TableId table, long atMicros) {
+        this(Optional.empty(), epoch, table, atMicros);
+    }
+
+    public static RestorePoint of(OldEpoch old, TableId table, long atMicros) {
+        return new RestorePoint(Optional.of(old), old.epoch(), table, atMicros);
+    }
+}

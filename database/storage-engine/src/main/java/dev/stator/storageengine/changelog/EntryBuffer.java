@@ -1,0 +1,215 @@
+package dev.stator.storageengine.changelog;
+
+import dev.stator.replication.LogEntry;
+import dev.stator.storagenode.shard.port.HealingPort.Gap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Up to where each group's entries were given and flushed, and those in between. For any thread;
+ * nobody holds the lock for long.
+ */
+final class EntryBuffer {
+    /** How many entries a reader takes at a time. */
+    private static final int READ_ENTRIES_MAX = 256;
+
+    private final SortedMap<Long, Group> groups = new TreeMap<>();
+
+    /** Those with entries that are not flushed. */
+    private final SortedMap<Long, Group> unflushed = new TreeMap<>();
+
+    private static final class Group {
+        private long lastLsn;
+        private long flushedLsn;
+        private final List<ChangeLogEntry> unflushed = new ArrayList<>();
+    }
+
+    /** Where a reader goes on. */
+    sealed interface Next {
+        /** Nothing is known of the group. */
+        record Unknown() implements Next {}
+
+        /** With the files, which have all up to an LSN. */
+        record InFiles(long flushedLsn) implements Next {}
+
+        /** With these entries; none where there is nothing more. */
+        record InMemory(List<ChangeLogEntry> entries) implements Next {}
+    }
+
+    /** The files have the group's entries up to an LSN. */
+    synchronized void restore(long group, long lsn) {
+        Group known = groups.computeIfAbsent(group, _ -> new Group());
+        known.lastLsn = Math.max(known.lastLsn, lsn);
+        known.flushedLsn = known.lastLsn;
+    }
+
+    /** Takes an entry unless it was given before. */
+    synchronized void add(long group, LogEntry entry, long writtenMillis) {
+        Group known = groups.computeIfAbsent(group, _ -> new Group());
+        if (entry.lsn() > known.lastLsn) {
+            append(
+                    group,
+                    known,
+                    new ChangeLogEntry(known.lastLsn, entry.lsn(), entry, writtenMillis));
+        }
+    }
+
+    /** Takes a mark, unless all up to that LSN was given. */
+    synchronized void beginAt(long group, long lsn, long writtenMillis) {
+        Group known = groups.get(group);
+        if (known == null || lsn > known.lastLsn) {
+            addGapMarker(group, lsn, writtenMillis);
+        }
+    }
+
+    /** Takes a mark at the last LSN, which outlasts the files that have the group. */
+    synchronized void keepLast(long group, long writtenMillis) {
+        Group known = groups.get(group);
+        if (known != null && known.unflushed.isEmpty()) {
+            addGapMarker(group, known.lastLsn, writtenMillis);
+        }
+    }
+
+    private void addGapMarker(long group, long lsn, long writtenMillis) {
+        Group known = groups.computeIfAbsent(group, _ -> new Group());
+        append(group, known, ChangeLogEntry.gapMarker(lsn, writtenMillis));
+    }
+
+    private void append(long group, Group known, ChangeLogEntry entry) {
+        known.unflushed.add(entry);
+        known.lastLsn = entry.lsn();
+        unflushed.put(group, known);
+    }
+
+    /** Forgets a group that has nothing left. */
+    synchronized void forget(long group) {
+        if (!unflushed.containsKey(group)) {
+            groups.remove(group);
+        }
+    }
+
+    synchronized void clear() {
+        groups.clear();
+        unflushed.clear();
+    }
+
+    /**
+     * What a group has beyond its files.
+     *
+     * @param gaps those above the flushed LSN
+     */
+    record Tail(long flushedLsn, List<Gap> gaps) {}
+
+    synchronized Tail tail(long group) {
+        Group known = groups.getOrDefault(group, new Group());
+        List<Gap> gaps = new ArrayList<>();
+        long before = known.flushedLsn;
+        for (ChangeLogEntry kept : known.unflushed) {
+            if (kept.afterLsn() > before) {
+                gaps.add(new Gap(before, kept.afterLsn()));
+            }
+            before = kept.lsn();
+        }
+        return new Tail(known.flushedLsn, gaps);
+    }
+
+    synchronized long flushedLsn(long group) {
+        Group known = groups.get(group);
+        return known == null ? 0 : known.flushedLsn;
+    }
+
+    synchronized boolean knows(long group) {
+        return groups.containsKey(group);
+    }
+
+    synchronized Next next(long group, long afterLsn) {
+        Group known = groups.get(group);
+        if (known == null) {
+            return new Next.Unknown();
+        }
+        if (afterLsn < known.flushedLsn) {
+            return new Next.InFiles(known.flushedLsn);
+        }
+        List<ChangeLogEntry> entries = known.unflushed;
+        int from = firstBeyond(entries, afterLsn);
+        int to = Math.min(entries.size(), from + READ_ENTRIES_MAX);
+        return new Next.InMemory(List.copyOf(entries.subList(from, to)));
+    }
+
+    private static int firstBeyond(List<ChangeLogEntry> entries, long lsn) {
+        int low = 0;
+        int high = entries.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (entries.get(middle).lsn() <= lsn) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    synchronized boolean isFlushed() {
+        return unflushed.isEmpty();
+    }
+
+    /** When the newest entry was given that the files lack; empty where they lack none. */
+    synchronized OptionalLong newestMillis() {
+        return unflushed.values().stream()
+                .flatMap(known -> known.unflushed.stream())
+                .filter(kept -> kept.entry() != null)
+                .mapToLong(ChangeLogEntry::writtenMillis)
+                .max();
+    }
+
+    /** What the files lack, by group. */
+    synchronized SortedMap<Long, List<ChangeLogEntry>> unflushed() {
+        SortedMap<Long, List<ChangeLogEntry>> entries = new TreeMap<>();
+        unflushed.forEach((group, known) -> entries.put(group, List.copyOf(known.unflushed)));
+        return entries;
+    }
+
+    /** The files have these now. */
+    synchronized void flushed(SortedMap<Long, List<ChangeLogEntry>> written) {
+        written.forEach((group, entries) -> {
+            Group known = groups.get(group);
+            if (known == null) {
+                throw new IllegalStateException("group " + group + " was forgotten in a flush");
+            }
+            known.unflushed.subList(0, entries.size()).clear();
+            known.flushedLsn = entries.getLast().lsn();
+            if (known.unflushed.isEmpty()) {
+                unflushed.remove(group);
+            }
+        });
+    }
+
+    /** The given positions, lowered to what the files have. */
+    synchronized Map<Long, Long> covered(Map<Long, Long> lsns) {
+        Map<Long, Long> lowered = new TreeMap<>();
+        unflushed.forEach((group, known) -> {
+            Long lsn = lsns.get(group);
+            long lacking = known.unflushed.getFirst().lsn();
+            if (lsn != null && lsn >= lacking) {
+                lowered.put(group, Math.max(0, lacking - 1));
+            }
+        });
+        if (lowered.isEmpty()) {
+            return lsns;
+        }
+        Map<Long, Long> covered = new TreeMap<>(lsns);
+        covered.putAll(lowered);
+        return covered;
+    }
+
+    synchronized SortedMap<Long, Long> lastLsns() {
+        SortedMap<Long, Long> lsns = new TreeMap<>();
+        groups.forEach((group, known) -> lsns.put(group, known.lastLsn));
+        return lsns;
+    }
+}

@@ -1,0 +1,125 @@
+package dev.stator.storageengine.store;
+
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.protocol.store.RangeDelete;
+import dev.stator.protocol.store.StoreBatch;
+import dev.stator.protocol.store.StoreRange;
+import dev.stator.protocol.store.StoreRanges;
+import dev.stator.protocol.store.StoreValue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ranges whose rows a store has lost to damage. A row that is found in a hole is sound: it was
+ * written later. That a row is absent there says nothing, so such a get fails, and so does a scan
+ * that reaches a hole. A range delete closes a hole.
+ */
+record UnreadableRanges(StoreRanges keys) {
+    static final UnreadableRanges NONE = new UnreadableRanges(StoreRanges.NONE);
+
+    /** Beyond so many the last one grows to include the next. */
+    static final int RANGES_MAX = 4_096;
+
+    /**
+     * Their key among the positions. It is no group's, so a version that knows no holes takes the
+     * whole store for damaged and sets it aside.
+     */
+    static final byte[] KEY = "holes".getBytes(StandardCharsets.US_ASCII);
+
+    private static final int VERSION = 1;
+
+    /** Reads the rows of a range as they are stored. */
+    interface Rows {
+        void scan(StoreRange range, ItemVisitor visitor) throws IOException;
+    }
+
+    UnreadableRanges with(StoreRange lost) {
+        StoreRanges more = keys.with(lost);
+        if (more.ranges().size() > RANGES_MAX) {
+            List<StoreRange> ranges = more.ranges();
+            more =
+                    more.with(
+                            new StoreRange(
+                                    ranges.get(RANGES_MAX - 1).from(), ranges.getLast().to()));
+        }
+        return new UnreadableRanges(more);
+    }
+
+    /** Returns this very object where the batches close nothing. */
+    UnreadableRanges after(List<StoreBatch> batches) {
+        StoreRanges left = withoutDeleted(keys, batches);
+        return left.equals(keys) ? this : new UnreadableRanges(left);
+    }
+
+    static StoreRanges withoutDeleted(StoreRanges keys, List<StoreBatch> batches) {
+        StoreRanges left = keys;
+        for (int i = 0; i < batches.size() && !left.isEmpty(); i++) {
+            for (RangeDelete delete : batches.get(i).rangeDeletes()) {
+                left = left.without(delete.range());
+            }
+        }
+        return left;
+    }
+
+    /** Returns what a get has found, unless that is nothing in a hole. */
+    byte @Nullable [] checked(byte[] key, byte @Nullable [] found) throws CorruptStoreException {
+        if (found == null && keys.contains(key)) {
+            throw lost();
+        }
+        return found;
+    }
+
+    /** Visits the rows up to the first hole, and fails there if the visitor wants more. */
+    void scan(StoreRange range, boolean forward, ItemVisitor visitor, Rows rows)
+            throws IOException {
+        if (!keys.intersects(range)) {
+            rows.scan(range, visitor);
+            return;
+        }
+        List<StoreRange> met = keys.within(range);
+        boolean[] wantsMore = {true};
+        rows.scan(
+                forward
+                        ? new StoreRange(range.from(), met.getFirst().from())
+                        : new StoreRange(met.getLast().to(), range.to()),
+                (key, value) -> {
+                    wantsMore[0] = visitor.visit(key, value);
+                    return wantsMore[0];
+                });
+        if (wantsMore[0]) {
+            throw lost();
+        }
+    }
+
+    private static CorruptStoreException lost() {
+        return new CorruptStoreException("the store has lost the rows of these keys to damage");
+    }
+
+    /** A version, the number of ranges and the two keys of each, checksummed as items are. */
+    byte[] encode() {
+        BinaryWriter writer = new BinaryWriter();
+        writer.writeByte(VERSION);
+        writer.writeVarint(keys.ranges().size());
+        for (StoreRange range : keys.ranges()) {
+            writer.writeBytes(range.from());
+            writer.writeBytes(range.to());
+        }
+        return ChecksummedValue.encode(KEY, StoreValue.of(writer.toByteArray()));
+    }
+
+    static UnreadableRanges decode(byte[] stored) throws CorruptItemException {
+        BinaryReader reader = new BinaryReader(ChecksummedValue.decode(KEY, stored));
+        if (reader.readByte() != VERSION) {
+            throw new CorruptItemException(KEY);
+        }
+        List<StoreRange> ranges = new ArrayList<>();
+        for (long left = reader.readVarint(); left > 0; left--) {
+            ranges.add(new StoreRange(reader.readByteArray(), reader.readByteArray()));
+        }
+        return new UnreadableRanges(StoreRanges.of(ranges));
+    }
+}

@@ -1,9 +1,0 @@
-package dev.stator.tools.poweroff;
-
-import dev.stator.tools.cluster.FindingException;
-
-/** One kind of load. Each client has a thread of its own. */
-interface Client {
-    /** Makes a call, or a few, and returns for how many milliseconds to pause before the next. */
-    long step() throws FindingException, InterruptedException;
-}
