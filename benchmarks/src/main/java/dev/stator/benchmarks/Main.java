@@ -10,7 +10,7 @@ import dev.stator.benchmarks.scale.ScaleCommand;
 import java.util.List;
 import picocli.CommandLine;
 
-/** Where the process begins: bin/microbench and the scripts bin/bench-* run it. */
+/** The entry point of bin/microbench and the scripts bin/bench-*. */
 public final class Main {
     private static final int USAGE = 2;
 

@@ -40,7 +40,10 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What a MemDS node takes for its partitions, and how many lookups one core answers. */
+/**
+ * Measures the heap that a MemDS node needs for each partition, and its lookups per second on one
+ * core.
+ */
 public final class MemDsCommand {
     private static final String USAGE =
             "usage: bin/bench-memds [PARTITIONS [TABLES [ROUNDS]]], all above 0";
@@ -60,7 +63,7 @@ public final class MemDsCommand {
     private long groups;
     private long found;
 
-    /** Kept, so that the compiler cannot leave out the making of answers. */
+    /** Keeps the JIT compiler from optimizing the creation of answers away. */
     private @Nullable Envelope lastAnswer;
 
     public MemDsCommand(PrintStream out, PrintStream err) {
@@ -188,7 +191,7 @@ public final class MemDsCommand {
                 rates[rounds - 1]);
     }
 
-    /** Of the whole process, so that the collector counts. */
+    /** Returns the processor time of the whole process, so that garbage collection is included. */
     private static long processorNanos() {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }

@@ -1,4 +1,4 @@
-/** What the routing metadata costs. */
+/** Measures the memory and lookup cost of the routing metadata. */
 @NullMarked
 package dev.stator.benchmarks.metadata;
 

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A disk that keeps what it is given until it is told to discard from then on: what is left is the
- * processor time of its user.
+ * A disk that drops all writes and syncs after {@link #discard}, so that a benchmark measures only
+ * processor time.
  */
 final class DiscardingDisk extends ForwardingDisk {
     private boolean discards;

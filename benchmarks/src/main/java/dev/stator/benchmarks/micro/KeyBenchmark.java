@@ -7,7 +7,7 @@ import dev.stator.model.key.PlacementKey;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 
-/** Placement keys: where an item is, made of the attributes of its key. */
+/** Measures the encoding and decoding of placement keys. */
 public class KeyBenchmark extends MicroBenchmark {
     private final AttributeValue partitionKey = new AttributeValue.S(SampleItem.key(1));
     private final AttributeValue sortKey =

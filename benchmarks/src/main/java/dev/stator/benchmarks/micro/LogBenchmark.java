@@ -16,7 +16,9 @@ import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** The processor time of the log: the record of a write, and its way into the WAL's buffer. */
+/**
+ * Measures the processor time to encode a write's log record and to append it to the WAL's buffer.
+ */
 public class LogBenchmark extends MicroBenchmark {
     private final Item item = SampleItem.of(1);
     private final PlacementKey key = PlacementKey.of(new AttributeValue.S(SampleItem.key(1)));
@@ -39,13 +41,13 @@ public class LogBenchmark extends MicroBenchmark {
         Objects.requireNonNull(disk).close();
     }
 
-    /** Item to stored form to command to entry to record. */
+    /** Runs all encodings of a write: stored item, command, log entry and WAL record. */
     @Benchmark
     public byte[] encodeRecord() {
         return LogRecord.encode(key, item);
     }
 
-    /** Frame, checksum, and copy. */
+    /** Frames, checksums and copies a record. */
     @Benchmark
     public long append() throws IOException {
         SharedWal log = Objects.requireNonNull(wal);

@@ -15,7 +15,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import java.util.List;
 
-/** What the log takes for one write of an item of 900 bytes. */
+/** Builds the WAL record for one write of an item of 900 bytes. */
 final class LogRecord {
     static final long GROUP = 7;
     private static final long TIMESTAMP_MICROS = 1_700_000_000_000_000L;
@@ -23,7 +23,7 @@ final class LogRecord {
 
     private LogRecord() {}
 
-    /** From the item as it was evaluated to the bytes. */
+    /** Encodes an evaluated item as a WAL record. */
     static byte[] encode(PlacementKey key, Item item) {
         StoredItem stored = StoredItem.of(item, TIMESTAMP_MICROS, SampleItem.SIZE_BYTES);
         byte[] command =

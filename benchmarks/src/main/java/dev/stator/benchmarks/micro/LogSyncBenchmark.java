@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A batch of records made durable on the disk of the directory for temporary files. */
+/** Measures appending and syncing a batch of records, on the disk of the temporary directory. */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class LogSyncBenchmark extends MicroBenchmark {
     @Param({"1", "16", "128"})

@@ -11,9 +11,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * How long and how often all benchmarks run, unless options of JMH say something else: some eight
- * minutes for all of them. Many short measurements in two virtual machines say more than few long
- * ones: what the error is made of, collections, compilations and other programs, comes in bursts.
+ * The default JMH settings, with which all benchmarks together take about eight minutes. Many short
+ * iterations in two forks are more accurate than a few long ones, because the noise of garbage
+ * collection, compilation and other programs comes in bursts.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

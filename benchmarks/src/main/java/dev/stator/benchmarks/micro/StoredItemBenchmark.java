@@ -19,7 +19,7 @@ public class StoredItemBenchmark extends MicroBenchmark {
         return StoredItem.of(item, TIMESTAMP_MICROS, SampleItem.SIZE_BYTES).bytes();
     }
 
-    /** What is done with an item that only passes through. */
+    /** Verifies an item without decoding it, as a node does when it only forwards the item. */
     @Benchmark
     public StoredItem check() {
         return StoredItem.parse(stored);
@@ -30,7 +30,7 @@ public class StoredItemBenchmark extends MicroBenchmark {
         return StoredItem.parse(stored).item();
     }
 
-    /** As capacity counts it. */
+    /** Computes the size from which capacity units are counted. */
     @Benchmark
     public int size() {
         return ItemSize.of(item);

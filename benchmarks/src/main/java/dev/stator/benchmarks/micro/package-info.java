@@ -1,4 +1,7 @@
-/** What single steps of a request cost, by JMH: time and, with {@code -prof gc}, allocation. */
+/**
+ * JMH benchmarks of single steps of a request. They measure time and, with {@code -prof gc},
+ * allocation.
+ */
 @NullMarked
 package dev.stator.benchmarks.micro;
 

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed loop over the client library of a peer, with the operations, keys and tally of {@code
- * stator bench}. Each caller sends its next request on the thread that has its last answer.
+ * A closed loop over the client library of a peer, with the operations, keys and statistics of
+ * {@code stator bench}. Each caller sends its next request on the thread that has its last answer.
  */
 final class Callers {
     private static final int PERCENT = 100;
@@ -30,19 +30,19 @@ final class Callers {
     private final int count;
     private final SplittableRandom random = new SplittableRandom(SEED);
 
-    /** An operation on that many items, from that key on. */
+    /** An operation on {@code items} consecutive items, starting at {@code key}. */
     record Request(Operation operation, long key, int items) {}
 
-    /** Where the outcome of a request goes. */
+    /** Receives the outcome of a request. */
     interface Callback {
-        /** Takes the type of the error, or null for a right answer. */
+        /** Takes the type of the error, or null for a correct answer. */
         void complete(@Nullable String error);
     }
 
     /** A client library. */
     interface Client {
         /**
-         * Sends a request. Any thread tells its outcome once, at the latest after {@link
+         * Sends a request. The callback runs once, on any thread, within {@link
          * Database#TIMEOUT_MILLIS}.
          */
         void send(int caller, Request request, Callback callback);
@@ -117,7 +117,7 @@ final class Callers {
         private final long startNanos = System.nanoTime();
         private volatile boolean isAbandoned;
 
-        /** Null ends the caller that asks. */
+        /** Returns a caller's next request, or null to stop that caller. */
         abstract @Nullable Request next(long nowNanos);
 
         void ended(Request request, boolean isCorrect, long nowNanos) {}

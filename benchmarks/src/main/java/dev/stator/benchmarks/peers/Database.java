@@ -29,7 +29,7 @@ interface Database extends AutoCloseable {
         return workload.form() == TableSpec.Form.ITEMS && workload != Workload.TRANSACT;
     }
 
-    /** Who leads the table, and whom the client asks. */
+    /** Describes which members lead the table, and to which the client sends. */
     default String leaders() throws InterruptedException {
         return "one leader, which the client asks";
     }

@@ -130,7 +130,7 @@ final class EtcdCluster implements Database {
                 "--log-level=error");
     }
 
-    /** A member that does not answer knows no leader. */
+    /** Returns a member's status, or a status without a leader if it does not answer. */
     private static StatusResponse status(ManagedChannel channel) {
         try {
             channel.resetConnectBackoff();
@@ -233,7 +233,7 @@ final class EtcdCluster implements Database {
         return isCorrect ? null : "WrongItem";
     }
 
-    /** Tells the outcome of a call when the call is complete. */
+    /** Reports the outcome of a call when the call is complete. */
     private static final class ResponseObserver<T> implements StreamObserver<T> {
         private final Callers.Callback callback;
         private final Function<T, @Nullable String> check;

@@ -23,7 +23,10 @@ final class MemberProcesses {
     static final int COUNT = 3;
     static final String HOST = "127.0.0.1";
 
-    /** Below the ports that Linux gives to outgoing connections, which begin at 32768. */
+    /**
+     * The range lies below the ports that Linux gives to outgoing connections, which begin at
+     * 32768.
+     */
     private static final int PORT_MIN = 20_000;
 
     private static final int PORT_MAX = 32_000;
@@ -150,7 +153,7 @@ final class MemberProcesses {
         throw new BenchException("waited " + START_LIMIT.toSeconds() + " s for " + what + problem);
     }
 
-    /** Which member has ended, with the end of its log; empty while all run. */
+    /** Describes a member that has exited, with the tail of its log; empty while all run. */
     Optional<String> exitReport() {
         for (int member = 0; member < processes.size(); member++) {
             Process process = processes.get(member);
@@ -180,7 +183,7 @@ final class MemberProcesses {
         return clocks.stream().mapToLong(clock -> clock.nanos().orElse(0L)).sum();
     }
 
-    /** The part of it that JIT compilers took; empty where the members have none. */
+    /** Returns the processor time of the members' JIT compilers; empty if they have none. */
     Optional<Long> compilerNanos() {
         return clocks.stream().flatMap(clock -> clock.compilerNanos().stream()).reduce(Long::sum);
     }

@@ -135,7 +135,7 @@ final class MongoCluster implements Database {
         }
     }
 
-    /** Initiates the set where needed, and tells whether it has a primary and two secondaries. */
+    /** Initiates the set where needed, and returns whether it has a primary and two secondaries. */
     private boolean isFormed(MongoClient first) throws IOException {
         List<Document> all =
                 IntStream.range(0, MemberProcesses.COUNT)

@@ -20,11 +20,12 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The comparison. Each system gets one cluster, whose table grows through the sizes: a size is
- * measured before the next is loaded. In loads and measurements the systems take turns, every other
- * round in reverse, so that a machine whose speed drifts hurts their ratios little. A turn begins
- * when all servers are idle. They are not frozen meanwhile, since a cluster that wakes up holds
- * elections.
+ * Compares Stator with other databases on one machine.
+ *
+ * <p>Each system gets one cluster, whose table grows through the sizes: a size is measured before
+ * the next is loaded. In loads and measurements the systems take turns, every other round in
+ * reverse, so that a machine whose speed drifts hurts their ratios little. A turn begins when all
+ * servers are idle. They are not frozen meanwhile, since a cluster that wakes up holds elections.
  */
 final class PeerComparison {
     private static final Duration SETTLE_WINDOW = Duration.ofMillis(500);
@@ -46,7 +47,7 @@ final class PeerComparison {
     /** The first warm-up is judged by this many slices at least, since compilers work in bursts. */
     private static final int WARM_UP_SLICES_MIN = 4;
 
-    /** The warm-up for one workload may take this part of the first one's limit. */
+    /** The warm-up limit for one workload is that of the first warm-up divided by this. */
     private static final int WORKLOAD_WARM_UP_DIVISOR = 4;
 
     private final PeersPlan plan;
@@ -60,7 +61,7 @@ final class PeerComparison {
     private boolean isValid = true;
     private int settleTimeouts;
 
-    /** Makes the client of a system, which is not started yet. */
+    /** Creates the client of a system that is not started yet. */
     interface DatabaseFactory {
         Database of(SystemKind kind, MemberProcesses members, PeersPlan.Size size);
     }
@@ -83,7 +84,7 @@ final class PeerComparison {
     }
 
     /**
-     * Returns false if Stator could not be loaded, a member ended, or a workload had no right
+     * Returns false if Stator could not be loaded, a member ended, or a workload had no correct
      * answer.
      */
     boolean run(DatabaseFactory databases)
@@ -239,8 +240,8 @@ final class PeerComparison {
     }
 
     /**
-     * Returns the workloads that the system has. They alternate, so that compilers have seen all
-     * paths before any is measured.
+     * Warms a system up, and returns the workloads that it supports. They alternate, so that the
+     * JIT compilers see all paths before any is measured.
      */
     private List<Workload> warmUp(SystemUnderTest system, List<Workload> workloads, long keys)
             throws IOException, InterruptedException, BenchException {
@@ -312,7 +313,7 @@ final class PeerComparison {
         }
         for (int round = 0; round < timing.rounds(); round++) {
             for (SystemUnderTest system : inTurn(all, round)) {
-                System.gc(); // So that collections within the turn find little to copy.
+                System.gc(); // Collections within the turn then have little to copy.
                 ResultRow.Turn turn =
                         turn(
                                 system,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a run does.
+ * The parameters of a run of bin/bench-peers.
  *
  * @param kinds the first is compared with the others
  * @param keys the sizes that the table grows through, the smallest first
@@ -30,14 +30,14 @@ record PeersPlan(List<SystemKind> kinds, List<Long> keys, List<Workload> workloa
             Duration settleLimit) {}
 
     /**
-     * What every system gets.
+     * The sizes that are the same for every system.
      *
      * @param keys the largest size of the table
      * @param memoryMebibytes of each process of Stator, and of the cache of each mongod
      */
     record Size(long keys, int itemBytes, ValueText values, int connections, int memoryMebibytes) {}
 
-    /** The mixes of YCSB have its Zipfian keys. */
+    /** Returns Zipfian keys for YCSB's workloads, and uniform keys for the others. */
     static Distribution distribution(Workload workload) {
         return Set.of(Workload.A, Workload.B, Workload.C).contains(workload)
                 ? Distribution.ZIPFIAN

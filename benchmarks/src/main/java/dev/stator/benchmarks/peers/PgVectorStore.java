@@ -116,7 +116,10 @@ final class PgVectorStore implements VectorStore {
         }
     }
 
-    /** Parallel workers pay only on processors that the clients leave idle. */
+    /**
+     * Allows parallel workers only for the processors that the clients leave idle, since more would
+     * not help.
+     */
     @Override
     public void tuneFor(int clients) throws IOException {
         int workers = Math.max(0, Runtime.getRuntime().availableProcessors() / clients - 1);

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * @param root the checkout of Stator
  */
 record Programs(Path root, Map<String, String> environment, Consumer<String> notes) {
-    /** A program, and the first line of what it says to {@code --version}. */
+    /** A program, and the version line that it prints for {@code --version}. */
     record Program(Path path, String version) {}
 
     Program of(SystemKind kind, Optional<Path> baseline)

@@ -54,7 +54,10 @@ final class ResultRow {
         return series.total().successes() > 0;
     }
 
-    /** Its ratio is the median and the range of the rounds. */
+    /**
+     * Formats a workload's row. The ratio to the first system is given as the median and range of
+     * the rounds.
+     */
     String row(ResultRow first) {
         RequestStats total = series.total();
         Histogram micros = total.latencyMicros();
@@ -80,7 +83,10 @@ final class ResultRow {
                                 ratio.max()));
     }
 
-    /** Its ratios are those of the whole load: without and with the work that it leaves. */
+    /**
+     * Formats a load's row. The two ratios to the first system exclude and include the background
+     * work after the load.
+     */
     String loadRow(long items, ResultRow first) {
         return String.format(
                 Locale.ROOT,

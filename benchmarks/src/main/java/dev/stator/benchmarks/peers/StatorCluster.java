@@ -76,7 +76,7 @@ final class StatorCluster implements Database {
     @Override
     public void start() throws IOException, InterruptedException, BenchException {
         Path file = Files.writeString(members.directory().resolve("cluster.yaml"), clusterFile());
-        // A compiler thread that ends would take its processor time out of sight.
+        // The processor time of a compiler thread can no longer be read once the thread exits.
         String options =
                 System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "")
                         + " -XX:-UseDynamicNumberOfCompilerThreads";
@@ -155,7 +155,7 @@ final class StatorCluster implements Database {
         return true;
     }
 
-    /** The paths of the data directories start at the directory of the file. */
+    /** Returns the cluster's configuration. The data directories are relative to that file. */
     private String clusterFile() {
         StringBuilder text =
                 new StringBuilder(

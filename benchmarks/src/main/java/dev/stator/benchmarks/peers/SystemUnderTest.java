@@ -39,7 +39,7 @@ final class SystemUnderTest {
         return database;
     }
 
-    /** What the report calls it. */
+    /** Returns the endpoint that names this system in the report. */
     Endpoint endpoint() {
         return new Endpoint(kind.label(), URI.create("http://" + members.clientAddress(0)));
     }
@@ -54,7 +54,7 @@ final class SystemUnderTest {
     }
 
     /**
-     * Loads items until the table has that many. The tally has only the time that it took.
+     * Loads items until the table has that many. The statistics have only the time that it took.
      *
      * @throws BenchException if the system refuses them, or all its loads take longer than the
      *     limit

@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 
 /**
  * The directory of a run, with one directory for each cluster. Closing it ends all processes, also
- * from the thread that handles Ctrl-C. A kept one keeps the clusters that are loaded whole.
+ * from the thread that handles Ctrl-C. With {@code --dir}, fully loaded clusters stay for later
+ * runs.
  */
 public final class Workspace implements AutoCloseable {
-    /** The file whose presence says that a cluster has all its items. */
+    /** The marker file of a cluster that has all its items. */
     private static final String LOADED = "loaded";
 
     private static final Duration CLEAN_STOP_LIMIT = Duration.ofSeconds(30);
@@ -47,7 +48,7 @@ public final class Workspace implements AutoCloseable {
         }
     }
 
-    /** The place of a cluster. What an interrupted load left there is deleted. */
+    /** Prepares the directory of a cluster, and deletes what an interrupted load left there. */
     MemberProcesses members(SystemKind kind, PeersPlan.Size size)
             throws IOException, BenchException {
         return members(

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures one archivist, and then three storage nodes with the same items. */
+/** Measures one archiver, and then three storage nodes with the same items. */
 @Command(
         name = "bin/bench-archiver",
         mixinStandardHelpOptions = true,

@@ -4,7 +4,7 @@ import dev.stator.tools.floor.BareLog;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The floor as a contender: the payloads of a load in a log that is nothing else. */
+/** The baseline contender: it appends the payloads to a {@link BareLog}, and does nothing else. */
 final class BareWrites implements Contender {
     private final WriteLoad load;
     private final BareLog log;

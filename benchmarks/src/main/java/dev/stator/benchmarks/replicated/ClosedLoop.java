@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Keeps all writers of a load busy: each starts its next write when the one before has ended, on
- * the thread that said so. For one round.
+ * Keeps all writers of a load busy for one round. Each starts its next write on the thread that
+ * completed its previous one.
  */
 final class ClosedLoop implements Contender.Outcomes {
     private static final long NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
     private static final int DIGITS = 2;
 
-    /** How long the writes under way may take at the end of the round. */
+    /** How long the writes in flight may take at the end of the round. */
     private static final long LAST_WRITES_MILLIS_MAX = 20_000;
 
     private enum Phase {
@@ -44,7 +44,7 @@ final class ClosedLoop implements Contender.Outcomes {
                 public void close() {}
             };
 
-    /** Touched by one thread at a time: whoever ends its write. */
+    /** One writer's state. Only the thread that completes the writer's current write uses it. */
     private static final class Writer {
         private final SplittableRandom items;
         private final Histogram nanos = new Histogram(NANOS_MAX, DIGITS);
@@ -68,7 +68,7 @@ final class ClosedLoop implements Contender.Outcomes {
         }
     }
 
-    /** Warms up, measures, and waits for the writes under way. */
+    /** Warms up, measures, and waits for the writes in flight. */
     RoundResult run(Contender writing, long warmUpMillis, long millis) throws InterruptedException {
         return run(writing, warmUpMillis, millis, LAST_WRITES_MILLIS_MAX);
     }
@@ -98,7 +98,10 @@ final class ClosedLoop implements Contender.Outcomes {
                 : 0;
     }
 
-    /** Nobody records any more, not even those whose write is not answered yet. */
+    /**
+     * Sums up the round. No writer records latencies any more, even if its last write is
+     * unanswered.
+     */
     private RoundResult result(long elapsedNanos, long cpuNanos, long unanswered) {
         Histogram nanos = new Histogram(NANOS_MAX, DIGITS);
         Map<String, Long> failures = new TreeMap<>();

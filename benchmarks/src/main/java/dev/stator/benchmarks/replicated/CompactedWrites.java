@@ -41,15 +41,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 
 /**
- * Uploads log objects as spools write them, has an archivist fold, merge and delete them, and reads
- * the table back. The uploads and the archivist take turns, and only the archivist's time counts.
+ * Uploads log objects as spools write them, has an archiver compact, merge and delete them, and
+ * reads the table back. The uploads and the archiver take turns, and only the archiver's time
+ * counts.
  */
 final class CompactedWrites {
     private static final String CLUSTER = "bench";
     private static final TableId TABLE = new TableId(1);
     private static final NodeId NODE = new NodeId(1, 1);
 
-    /** As much as a node gives its archivist at most. */
+    /** The most memory that a node gives its archiver. */
     private static final long MEMORY_BYTES = 64 << 20;
 
     // A spool's blocks have 256 KiB, and its files 8 MiB.
@@ -59,7 +60,7 @@ final class CompactedWrites {
     private static final int OBJECTS_PER_TURN = 16;
 
     /**
-     * @param timesWritten what the archivist has written, as a multiple of the archive's size
+     * @param timesWritten what the archiver has written, as a multiple of the archive's size
      */
     record Result(long elapsedNanos, long cpuNanos, double timesWritten) {}
 

@@ -2,24 +2,24 @@ package dev.stator.benchmarks.replicated;
 
 import java.io.IOException;
 
-/** Something that writes replicated and durably. Fresh for each round. */
+/** A system under test that replicates writes durably. Each round opens a new instance. */
 interface Contender extends AutoCloseable {
 
     /**
-     * Starts a write of the item of that number. A writer has one write under way; how it ended is
-     * told to the {@link Outcomes} that the contender was opened with, by any thread.
+     * Starts a write of the item with that number. A writer has one write in flight. Its outcome is
+     * reported, on any thread, to the {@link Outcomes} with which the contender was opened.
      */
     void write(int writer, int item);
 
     @Override
     void close() throws IOException;
 
-    /** Where the outcomes of writes go. */
+    /** Receives the outcomes of writes. */
     interface Outcomes {
         /** Two of three copies are durable. */
         void acknowledged(int writer);
 
-        /** Whether it will be durable is unknown, or it will certainly not. */
+        /** The write has failed, or its outcome is unknown. */
         void failed(int writer, String reason);
     }
 }

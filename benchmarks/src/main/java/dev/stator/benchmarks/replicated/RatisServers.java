@@ -32,11 +32,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Three servers of Apache Ratis with so many groups, over gRPC on the loopback interface, each with
- * a log on disk. The settings are the library's own, but for places and ports, and for two bounds
- * of clients: outstanding requests, which would be 100 and are twice as many as there are writers,
- * so that a writer that goes on in the callback of its last request never waits, and the time of a
- * request, which would be 3 seconds, after which a client gives up all that it has sent.
+ * Three Apache Ratis servers, over gRPC on the loopback interface, each with a log on disk.
+ *
+ * <p>All settings are the defaults except directories, ports and two client limits. The limit of
+ * outstanding requests (default 100) is twice the number of writers, so that a writer never blocks
+ * when it sends from a callback. The request timeout (default 3 seconds) is longer, because after a
+ * timeout a client gives up all its requests.
  */
 final class RatisServers implements Contender {
     private static final int SERVERS = 3;
@@ -92,7 +93,9 @@ final class RatisServers implements Contender {
         }
     }
 
-    /** Addresses are to be known before the servers start: ports that were free a moment ago. */
+    /**
+     * Picks ports that are free now, since all addresses must be known before the servers start.
+     */
     private static List<RaftPeer> peers() throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         List<RaftPeer> peers = new ArrayList<>();
@@ -162,7 +165,7 @@ final class RatisServers implements Contender {
                 });
     }
 
-    /** A client sometimes waits for ever for its own end; it is left behind then. */
+    /** Closes clients and servers. Closing a client sometimes hangs; it is then abandoned. */
     @Override
     public void close() throws IOException {
         closeAll(clients);

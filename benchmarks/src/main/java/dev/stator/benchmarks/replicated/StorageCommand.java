@@ -117,7 +117,10 @@ public final class StorageCommand {
         }
     }
 
-    /** By what is ours; what Ratis did not acknowledge is only reported. */
+    /**
+     * Returns whether Stator and the bare log acknowledged all writes. Failures of Ratis are only
+     * reported.
+     */
     private static boolean allAcknowledged(Map<ContenderKind, List<RoundResult>> results) {
         return results.entrySet().stream()
                 .filter(entry -> entry.getKey().type() != ContenderKind.Type.RATIS)
@@ -125,7 +128,10 @@ public final class StorageCommand {
                 .allMatch(result -> result.failures().isEmpty());
     }
 
-    /** It reports with a stack trace each request that was under way when a client is closed. */
+    /**
+     * Turns off the log of Ratis, which has a stack trace for each request in flight when a client
+     * closes.
+     */
     private static void silenceRatis() {
         if (LoggerFactory.getLogger("org.apache.ratis") instanceof Logger ratis) {
             ratis.setLevel(Level.OFF);
@@ -161,7 +167,7 @@ public final class StorageCommand {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Said below.
+            // Reported below.
         }
         throw new IllegalArgumentException(
                 option.longestName() + " is to be a positive number, not " + text);

@@ -11,10 +11,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Contenders take turns, round by round, each in a fresh directory that is removed afterwards: a
- * disk or machine whose speed drifts hurts the ratios of a round little.
+ * Measures the contenders in turns, so that a drift in the speed of the disk or machine has little
+ * effect on a round's ratios. Each turn uses a new directory, which is removed afterwards.
  *
- * @param directory where they write: on the disk that is meant
+ * @param directory a directory on the disk to measure
  */
 record StorageComparison(
         List<ContenderKind> kinds, WriteLoad load, Path directory, long warmUpMillis, long millis) {
@@ -22,7 +22,7 @@ record StorageComparison(
         kinds = List.copyOf(kinds);
     }
 
-    /** Slices of all rounds, by contender. */
+    /** Returns the results of all rounds, by contender. */
     SequencedMap<ContenderKind, List<RoundResult>> run(
             int rounds, BiConsumer<ContenderKind, RoundResult> progress)
             throws IOException, InterruptedException {

@@ -37,9 +37,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Three storage nodes as the embedded cluster has them (threads, WAL, RocksDB, transport in the
- * process), with one table of so many partitions. The calls are those of a request router, without
- * its work; the control plane is there, idle, and is not told of the table, which it does not know.
+ * Three storage nodes with one table, wired as in the embedded cluster: threads, WAL, RocksDB and
+ * the in-process transport. This class sends a router's calls without doing a router's work. The
+ * control plane runs idle, and never learns of the table.
  */
 final class StorageNodes implements Contender, LocalTransport.RouterSide {
     private static final long TABLE = 1;
@@ -58,13 +58,16 @@ final class StorageNodes implements Contender, LocalTransport.RouterSide {
     private final Address self;
     private final int[] partitionOfItem;
 
-    /** Where the partition's leader was last. */
+    /** The last known leader of each partition. */
     private final AtomicReferenceArray<NodeId> leaders;
 
     /** The item that a writer is writing; a call's number is that of its writer. */
     private final int[] itemOfWriter;
 
-    /** One call for each partition before the writers begin; numbered behind those of writers. */
+    /**
+     * Counts down one probe for each partition before the writers begin. The probes' call ids
+     * follow those of the writers.
+     */
     private final CountDownLatch ready;
 
     StorageNodes(Path directory, int partitions, WriteLoad load, Outcomes outcomes)

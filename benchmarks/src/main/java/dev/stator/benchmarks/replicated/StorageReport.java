@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** What came out, as tables in Markdown. */
+/** Formats the results as Markdown tables. */
 final class StorageReport {
     private StorageReport() {}
 
@@ -54,7 +54,10 @@ final class StorageReport {
         return nanos / (double) TimeUnit.MILLISECONDS.toNanos(1);
     }
 
-    /** With the bare log, and with as many groups of another library. */
+    /**
+     * Formats Stator's ratio to the bare log, or to Ratis with as many groups; empty for other
+     * contenders.
+     */
     private static String ratio(
             ContenderKind kind,
             List<RoundResult> rounds,
@@ -112,7 +115,7 @@ final class StorageReport {
         return all;
     }
 
-    /** The middle value, between the two middle ones if the number is even, and the range. */
+    /** The median and range of some values. */
     record Spread(double min, double median, double max) {
         static Spread of(double[] values) {
             double[] sorted = values.clone();

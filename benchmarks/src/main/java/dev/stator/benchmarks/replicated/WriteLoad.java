@@ -7,8 +7,8 @@ import dev.stator.model.key.PlacementKey;
 import java.util.SplittableRandom;
 
 /**
- * What is written: a fixed number of writers, each with one write under way, and items of 900
- * bytes, chosen uniformly. All of them are made beforehand, so that no contender pays for it.
+ * A fixed number of writers, each with one write in flight, and the items of 900 bytes from which
+ * they choose uniformly. The items are built beforehand, so that no contender pays for that.
  */
 final class WriteLoad {
     private static final long SEED = 1;
@@ -47,12 +47,15 @@ final class WriteLoad {
         return keys[number];
     }
 
-    /** For those who know no items: as many bytes, not to be changed. */
+    /**
+     * Returns opaque bytes of an item's size, for contenders without items. The caller must not
+     * change them.
+     */
     byte[] payload(int number) {
         return payloads[number];
     }
 
-    /** Which items a writer writes, one after the other. */
+    /** Returns the generator from which a writer draws its items. */
     SplittableRandom choice(int writer) {
         return new SplittableRandom(SEED + 1 + writer);
     }

@@ -1,4 +1,4 @@
-/** What is written and read by the measurements. */
+/** The items that the benchmarks write and read. */
 @NullMarked
 package dev.stator.benchmarks.sample;
 

@@ -43,8 +43,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The archive of a cluster with stand-ins. Each stand-in has a real spool, and the object store is
- * on the heap. The groups of stand-ins are empty, and have no entries.
+ * The archive of a cluster with {@link StubNodes}. Each stub node has a real spool, and the object
+ * store is on the heap. The groups of stub nodes are empty, and have no entries.
  */
 final class ScaleArchive implements AutoCloseable {
     private static final long UPLOAD_MILLIS = 30_000;
@@ -56,12 +56,12 @@ final class ScaleArchive implements AutoCloseable {
     record LedGroup(GroupId group, TableId table, KeyRange range) {}
 
     /**
-     * The latest manifest.
+     * Statistics of the latest manifest.
      *
      * @param windows the tables that can be restored
-     * @param slowestMillis the end of the window that is furthest behind
+     * @param slowestMillis the end of the recovery window that is furthest behind
      * @param writtenBytes by its publication, which stores it twice
-     * @param publishMillis from the start of the archivist's step until its last object was stored
+     * @param publishMillis from the start of the archiver's step until its last object was stored
      */
     record ManifestStats(
             long number,
@@ -107,7 +107,7 @@ final class ScaleArchive implements AutoCloseable {
     }
 
     /**
-     * Starts the spool of a stand-in.
+     * Starts the spool of a stub node.
      *
      * @param led is called by the thread of the uploads
      */
@@ -117,17 +117,19 @@ final class ScaleArchive implements AutoCloseable {
         return node.uploader;
     }
 
-    /** Ends the uploads of a stand-in. */
+    /** Ends the uploads of a stub node. */
     void stop(NodeId id) {
         nodes.removeIf(node -> node.id.equals(id));
     }
 
-    /** Returns the watermarks that stand-ins have given out of turn since the last call. */
+    /**
+     * Returns the number of watermarks that stub nodes have issued on request since the last call.
+     */
     long takeRequestedWatermarks() {
         return requestedWatermarks.sumThenReset();
     }
 
-    /** Returns the number of the last manifest that an archivist has begun to store. */
+    /** Returns the number of the last manifest that an archiver has begun to store. */
     long lastManifest() {
         return manifests.keySet().stream().reduce(0L, Math::max);
     }

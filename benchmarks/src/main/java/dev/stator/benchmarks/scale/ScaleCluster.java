@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A large cluster in one process. Three nodes are real: they have the system group on disk,
- * auto-admin, MemDS and the archivist. The others are {@link StubNodes}. One real router serves
+ * auto-admin, MemDS and the archiver. The others are {@link StubNodes}. One real router serves
  * HTTP.
  */
 final class ScaleCluster implements AutoCloseable {
@@ -280,13 +280,16 @@ final class ScaleCluster implements AutoCloseable {
                 .max(Comparator.comparingLong(ScaleArchive.ManifestStats::number));
     }
 
-    /** Ends a real node. It hands nothing over, since its messages are lost. */
+    /** Kills a real node. No leadership is transferred, since the node's messages are lost. */
     void kill(NodeId node) {
         network.disconnect(node);
         Objects.requireNonNull(real.remove(node)).close();
     }
 
-    /** A long step of the archivist outlasts its node's end, and holds on to its memory. */
+    /**
+     * Waits for a killed node's threads. A long step of the archiver outlasts the node, and holds
+     * on to its memory.
+     */
     void awaitThreadsOf(NodeId node) throws IOException, InterruptedException {
         String prefix = new NodeList(0, members).find(node).orElseThrow().name() + "-";
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
@@ -296,7 +299,7 @@ final class ScaleCluster implements AutoCloseable {
         }
     }
 
-    /** Waits for a condition, and fails if a node fails or the wait is hopeless. */
+    /** Waits for a condition, and fails if a node fails or the wait times out. */
     void await(String what, long pollMillis, BooleanSupplier condition)
             throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(WAIT_MINUTES_MAX);
@@ -311,7 +314,7 @@ final class ScaleCluster implements AutoCloseable {
         }
     }
 
-    /** Leaves each node alone, so that no memory is filled any more. */
+    /** Disconnects all nodes, so that the heap stops growing. */
     void disconnectAll() {
         members.forEach(node -> network.disconnect(node.node()));
         archive.close();

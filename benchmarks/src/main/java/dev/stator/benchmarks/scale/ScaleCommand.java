@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "%nExit codes: 0 done; 1 a wrong result, or a failed node or request; 2 wrong flags."
         })
 public final class ScaleCommand implements Callable<Integer> {
-    /** Each zone needs a second stand-in, which takes the replicas of the lost one. */
+    /** Each zone needs a second stub node, which takes the replicas of the lost one. */
     private static final int NODES_MIN = 3 * ScaleCluster.REAL_NODES;
 
     private static final int IDLE_SECONDS = 10;

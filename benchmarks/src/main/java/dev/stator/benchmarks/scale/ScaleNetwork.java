@@ -22,7 +22,7 @@ import java.util.function.ObjIntConsumer;
  */
 final class ScaleNetwork implements Transport {
     /**
-     * What was sent in some time.
+     * The traffic of one interval.
      *
      * @param reports the messages from shards to the MemDS and auto-admin of other nodes
      */
@@ -39,7 +39,8 @@ final class ScaleNetwork implements Transport {
     private volatile Optional<Routers> routers = Optional.empty();
 
     /**
-     * @param realNodes seem nearly full, since they cannot replicate a table's group with stand-ins
+     * @param realNodes seem nearly full, since they cannot replicate a table's group with stub
+     *     nodes
      */
     ScaleNetwork(Set<NodeId> realNodes) {
         this.realNodes = realNodes;

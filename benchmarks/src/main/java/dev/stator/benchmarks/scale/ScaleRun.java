@@ -32,7 +32,10 @@ final class ScaleRun {
     private static final long POLL_MILLIS = 200;
     private static final long BACKUP_SECONDS_MAX = 900;
 
-    /** Few nodes make few copies at once, and would take hours for many groups. */
+    /**
+     * Bounds the wait for copies. A small cluster runs few at once, and would take hours for many
+     * groups.
+     */
     private static final long COPY_SECONDS_MAX = 300;
 
     private final ScaleCluster cluster;
@@ -250,7 +253,9 @@ final class ScaleRun {
     }
 
     /**
-     * @param waits false to give the node up at once, and not when its replicas have stand-ins
+     * Kills a stub node and replaces it.
+     *
+     * @param waits whether to wait first until its groups have log replicas
      */
     void loseNode(boolean waits) throws IOException, InterruptedException {
         ClusterNode lost = cluster.members.get(ScaleCluster.REAL_NODES);
@@ -334,7 +339,7 @@ final class ScaleRun {
 
     private static long liveBytes() {
         System.gc();
-        System.gc(); // What a cleaner has released meanwhile.
+        System.gc(); // Collects what cleaners have released since the first collection.
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 }

@@ -71,8 +71,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Storage nodes without logs and items. They report through the real {@link ReportSender}, upload
- * through real spools, and obey auto-admin. In place of replication they share one record of each
- * group. One thread runs them all.
+ * through real spools, and apply auto-admin's orders. In place of replication they share one record
+ * of each group. One thread runs them all.
  */
 final class StubNodes implements AutoCloseable {
     /** As long as a real log replica takes to get its vote (docs/benchmarks.md). */
@@ -282,7 +282,7 @@ final class StubNodes implements AutoCloseable {
         final Map<GroupId, ScaleArchive.LedGroup> led = new ConcurrentHashMap<>();
         private final Uploader uploader;
 
-        /** It has not the role, so it only confirms auto-admin's heartbeats. */
+        /** The node lacks the MemDS role, so this only acknowledges auto-admin's heartbeats. */
         private final MemDs memDs;
 
         private Optional<NodeId> adminLeader = Optional.empty();

@@ -1,4 +1,4 @@
-/** The control plane of a large cluster, with stand-ins for its storage nodes. */
+/** The control plane of a large cluster, with stubs for its storage nodes. */
 @NullMarked
 package dev.stator.benchmarks.scale;
 

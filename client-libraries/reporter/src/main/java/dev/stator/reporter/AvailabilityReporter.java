@@ -21,7 +21,7 @@ import software.amazon.awssdk.core.interceptor.SdkExecutionAttribute;
 import software.amazon.awssdk.http.SdkHttpRequest;
 
 /**
- * Tells Stator which success and latency an application sees.
+ * Reports to Stator the success rate and latency that an application sees.
  *
  * <pre>{@code
  * DynamoDbClient.builder()
@@ -110,7 +110,7 @@ public final class AvailabilityReporter implements ExecutionInterceptor {
                 : READS.stream().anyMatch(operation::startsWith);
     }
 
-    /** All statements of one request read, or all write, so the first one tells. */
+    /** All statements of one request read, or all write, so the first one decides. */
     private static boolean selects(SdkPojo request) {
         for (var field : request.sdkFields()) {
             Object value = field.getValueOrDefault(request);

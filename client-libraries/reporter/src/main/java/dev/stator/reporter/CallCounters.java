@@ -11,7 +11,7 @@ final class CallCounters {
 
     private static final double FIRST_MICROS = 100;
 
-    /** Each is a factor of √2 above the one before: from 0.1 ms to 52 s. */
+    /** Each bucket is a factor of √2 above the one before, from 0.1 ms to 52 s. */
     private static final int LATENCY_BUCKETS = 39;
 
     private static final List<String> ROWS = List.of("r", "rf", "w", "wf");
@@ -26,7 +26,7 @@ final class CallCounters {
                 row * LATENCY_BUCKETS + (int) Math.max(0, Math.min(LATENCY_BUCKETS - 1, bucket)));
     }
 
-    /** Takes the counts out. */
+    /** Removes and returns the counts for one report. */
     long[] take() {
         long[] taken = new long[cells.length()];
         for (int i = 0; i < taken.length; i++) {
@@ -42,7 +42,7 @@ final class CallCounters {
         }
     }
 
-    /** Returns the entries of a report, each behind a space; empty if nothing was counted. */
+    /** Returns the entries of a report, each after a space; empty if nothing was counted. */
     static String entries(long[] taken) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < taken.length; i++) {

@@ -1,4 +1,4 @@
-/** Lets an application tell Stator which success and latency it sees. */
+/** Lets an application report to Stator the success rate and latency that it sees. */
 @NullMarked
 package dev.stator.reporter;
 

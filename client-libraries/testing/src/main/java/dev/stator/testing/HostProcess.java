@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process in which the clusters of this virtual machine run ({@code stator test-host}). It is
- * started with the first cluster and ends when its standard input does, which the system closes
- * when this process ends, however that happens.
+ * The child process ({@code stator test-host}) that runs this JVM's clusters. It starts with the
+ * first cluster, and exits when its standard input closes. The operating system closes that pipe
+ * however this JVM ends.
  */
 final class HostProcess {
     private static final HostProcess SHARED = new HostProcess();

@@ -16,16 +16,16 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The packaged program inside of this jar, and where it is unpacked: once for each build of it, in
- * {@code stator-testing} of the user's cache directory ({@code XDG_CACHE_HOME}, {@code ~/.cache}),
- * or, where that cannot be written, of the temporary directory. {@link UnpackedVersions} deletes
- * old ones.
+ * Unpacks the program that this jar contains, once for each build. It goes into {@code
+ * stator-testing} in the user's cache directory ({@code XDG_CACHE_HOME}, {@code ~/.cache}), or in
+ * the temporary directory if the cache is not writable. {@link UnpackedVersions} deletes old
+ * builds.
  */
 final class Program {
     private static final String ARCHIVE = "program.zip";
     private static final String PROPERTIES = "program.properties";
 
-    /** As {@code bin/programs} has it. */
+    /** The same flags as in {@code bin/programs}. */
     static final String TUNING =
             "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=300000"
                     + " -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=9";
@@ -37,7 +37,7 @@ final class Program {
 
     private Program() {}
 
-    /** The directory of the program. */
+    /** Returns the program's directory, and unpacks it first if necessary. */
     static Path unpacked() throws IOException {
         Properties properties = new Properties();
         try (InputStream in = resource(PROPERTIES)) {
@@ -63,7 +63,10 @@ final class Program {
         throw refused;
     }
 
-    /** How the program is run, by its own script or, where there is no shell, by Java directly. */
+    /**
+     * Returns the command that runs the program: on the bundled Java if that suits the platform,
+     * else on an installed one.
+     */
     static List<String> command(Path program, String... arguments) {
         Path ownJava = program.resolve("runtime/bin/java");
         boolean runsHere =
@@ -75,7 +78,7 @@ final class Program {
         if (runsHere) {
             command.add("-XX:AOTCache=" + program.resolve("lib/server.aot"));
             command.addAll(List.of("-Xlog:aot=off", "-Xlog:cds=off"));
-            // The cache's profiles of methods are those of a node of a cluster.
+            // The cache's method profiles were recorded on a cluster node.
             command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
         }
         command.addAll(List.of((TUNING + " " + JVM_FLAGS).split(" ")));
@@ -97,7 +100,7 @@ final class Program {
         }
     }
 
-    /** Where the program brings no Java for this platform. */
+    /** Finds an installed Java, for platforms on which the bundled one does not run. */
     private static Path installedJava() {
         List<String> homes = new ArrayList<>();
         if (Runtime.version().feature() >= 25) {
@@ -126,7 +129,10 @@ final class Program {
         return caches;
     }
 
-    /** Unpacks beside the place and moves: whoever finds the directory finds it whole. */
+    /**
+     * Unpacks into a temporary directory and renames it, so that no process sees an incomplete
+     * program.
+     */
     private static void unpack(Path cache, Path program, FileTime modified) throws IOException {
         Files.createDirectories(cache);
         Path unfinished = Files.createTempDirectory(cache, UnpackedVersions.UNFINISHED);
@@ -140,7 +146,7 @@ final class Program {
                 Path directory = Objects.requireNonNull(file.getParent());
                 Files.createDirectories(directory);
                 Files.copy(zip, file);
-                // The start-up cache knows the jars by their times.
+                // The AOT cache identifies the jars by their modification times.
                 Files.setLastModifiedTime(file, modified);
                 if (directory.endsWith("bin") || file.endsWith("jspawnhelper")) {
                     file.toFile().setExecutable(true);
@@ -152,7 +158,7 @@ final class Program {
         } catch (FileAlreadyExistsException
                 | DirectoryNotEmptyException
                 | AtomicMoveNotSupportedException another) {
-            UnpackedVersions.delete(unfinished); // another process was faster
+            UnpackedVersions.delete(unfinished); // Another process was faster.
         }
     }
 

@@ -67,7 +67,7 @@ public final class Stator implements AutoCloseable {
                 HostProcess.shared().startCluster(Optional.of("--regions=" + names)), regions[0]);
     }
 
-    /** Where clients find it, for example {@code http://127.0.0.1:41234}. */
+    /** Returns the URL for clients, for example {@code http://127.0.0.1:41234}. */
     public URI endpoint() {
         return endpoint;
     }

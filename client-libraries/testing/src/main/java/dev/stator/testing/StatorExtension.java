@@ -33,7 +33,7 @@ public final class StatorExtension
 
     @Override
     public void afterAll(ExtensionContext context) {
-        // Only what this very class has put there: a nested class sees what its outer class has.
+        // A nested class sees its outer class's cluster, and must not close it.
         if (context.getParent().map(StatorExtension::find).isEmpty()) {
             Stator stator = context.getStore(NAMESPACE).remove(Stator.class, Stator.class);
             if (stator != null) {

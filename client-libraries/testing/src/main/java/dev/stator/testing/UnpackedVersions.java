@@ -18,17 +18,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * The versions of the program that are unpacked in a directory, each in one of its own. Only the
- * {@link #KEPT} that were used last stay, and those in use.
+ * The versions of the program that are unpacked in a directory, each in its own subdirectory. Only
+ * the {@link #KEPT} that were used last stay, and those in use.
  *
  * <p>Beside each version lies a file {@code NAME.lock}. Its time is that of the last use, and each
  * virtual machine that uses the version has a shared lock on it until it ends. The file stays when
- * the version is deleted, so that nobody locks a file that is gone.
+ * the version is deleted, so that no process locks a file that is gone.
  */
 final class UnpackedVersions {
     static final int KEPT = 2;
 
-    /** Of what is still being unpacked. */
+    /** The name prefix of a directory that is being unpacked or deleted. */
     static final String UNFINISHED = "unfinished";
 
     private static final String LOCK = ".lock";
@@ -98,7 +98,9 @@ final class UnpackedVersions {
         }
     }
 
-    /** Versions that lock nothing are known by their processes. */
+    /**
+     * Returns whether a process runs from this version. This protects versions that take no lock.
+     */
     private static boolean runs(Path version) {
         return ProcessHandle.allProcesses()
                 .anyMatch(process ->
@@ -119,14 +121,14 @@ final class UnpackedVersions {
                                 StandardOpenOption.WRITE);
                 FileLock lock = channel.tryLock()) {
             if (lock != null) {
-                // Moved first: whoever finds a version finds it whole.
+                // Renaming comes first, so that no process sees a partly deleted version.
                 delete(
                         Files.move(
                                 version,
                                 version.resolveSibling(UNFINISHED + version.getFileName())));
             }
         } catch (OverlappingFileLockException inUse) {
-            // By this virtual machine, through another class loader.
+            // This JVM uses the version through another class loader.
         }
     }
 

@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks the sealed interface of all messages. Its package gets three classes: {@code DerivedCodec}
- * writes and reads every type that the messages reach, {@code DerivedLevels} tells the feature
- * level of a value, and {@code DerivedRecipients} tells who takes a message.
+ * writes and reads every type that the messages reach, {@code DerivedLevels} returns the feature
+ * level of a value, and {@code DerivedRecipients} returns the roles that receive a message.
  */
 @Retention(RetentionPolicy.SOURCE)
 @Target(ElementType.TYPE)

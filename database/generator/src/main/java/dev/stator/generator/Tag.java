@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
  * Gives an enum constant, or a record of a sealed interface, the byte that stands for it. A
  * released tag never gets another meaning.
  *
- * <p>A sealed interface with a tag numbers its records anew, and its own tag precedes theirs. One
- * without a tag shares the numbers of the interface above it.
+ * <p>A sealed interface with a tag numbers its records independently, and its own tag precedes
+ * theirs. One without a tag shares the numbers of the interface above it.
  */
 @Target({ElementType.TYPE, ElementType.FIELD})
 public @interface Tag {

@@ -1,6 +1,6 @@
 package dev.stator.interchange;
 
-/** A record that asks for nothing that can be done. The records after it are none the worse. */
+/** Thrown for an invalid record. The records after it can still be read. */
 public final class BadRecordException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -36,7 +36,7 @@ public final class BadRecordException extends Exception {
         return isMalformed;
     }
 
-    /** The very spot, where that is known; else where the record begins. */
+    /** Returns the position of the error if it is known, else the start of the record. */
     public FilePosition position() {
         return position;
     }

@@ -1,6 +1,6 @@
 package dev.stator.interchange;
 
-/** A piece of a file that the reader knows to be no item. */
+/** A part of a file that the reader already knows to be invalid. */
 public record BrokenRecord(FilePosition position, Diagnostic reason, byte[] text)
         implements ItemRecord {
     public BrokenRecord(FilePosition position, String reason, byte[] text) {

@@ -6,9 +6,9 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.validation.ValueRules;
 
-/** What a record asks for. */
+/** The put or delete that a record of a file stands for. */
 public sealed interface Change {
-    /** The item, or the key of the one that goes. */
+    /** Returns the item to put, or the key to delete. */
     Item attributes();
 
     /**

@@ -1,8 +1,8 @@
 package dev.stator.interchange;
 
 /**
- * What a reader says of a file, with advice for two kinds of users. Each advice continues the text
- * of the fact.
+ * A warning or error about a file, with advice for two kinds of users. Each advice continues the
+ * text of the fact.
  *
  * @param flagAdvice names flags of {@code stator import}
  * @param fileAdvice says what to change in the file, for a seed, which has no flags

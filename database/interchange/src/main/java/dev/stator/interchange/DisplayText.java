@@ -19,7 +19,7 @@ public final class DisplayText {
         return text(text, CHARS_MAX);
     }
 
-    /** The same with up to so many characters. It does not cut a surrogate pair. */
+    /** Like {@link #text(String)}, with the given limit. Never splits a surrogate pair. */
     public static String text(String text, int charsMax) {
         String start = text;
         if (text.length() > charsMax) {

@@ -1,7 +1,7 @@
 package dev.stator.interchange;
 
 /**
- * Where something stands in a file.
+ * A position in a text file.
  *
  * @param line counts from 1
  * @param column in characters, counts from 1

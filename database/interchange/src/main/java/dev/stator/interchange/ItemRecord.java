@@ -1,17 +1,17 @@
 package dev.stator.interchange;
 
-/** One record of a file, not understood yet: that is work for any thread. */
+/** One unparsed record of a file. Any thread may parse it. */
 public interface ItemRecord {
-    /** Where it begins. */
+    /** Returns where the record begins. */
     FilePosition position();
 
-    /** What it asks for. */
+    /** Parses the record. */
     Change change() throws BadRecordException;
 
-    /** As it stands in the file, in UTF-8, without the end of its line. */
+    /** Returns the record's original text in UTF-8, without the line terminator. */
     byte[] text();
 
-    /** About how long the text is. */
+    /** Returns the approximate size of the text. */
     default int sizeBytes() {
         return text().length;
     }

@@ -6,7 +6,10 @@ import dev.stator.model.error.ApiException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Says what a document is that lacks the table's key because it is no item. */
+/**
+ * Recognises documents that are mistaken for items, such as manifests and table definitions. They
+ * get a more helpful error than that of a missing key.
+ */
 final class NonItemDocuments {
     private NonItemDocuments() {}
 

@@ -149,7 +149,7 @@ public record Proxy(String host, int port, String userInfo) {
         return "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(UTF_8));
     }
 
-    /** Leaves out what is secret. */
+    /** Omits the credentials. */
     @Override
     public String toString() {
         return host + ":" + port;

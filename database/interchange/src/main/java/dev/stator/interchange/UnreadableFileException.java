@@ -2,7 +2,9 @@ package dev.stator.interchange;
 
 import java.io.IOException;
 
-/** A file of which nothing can be read, or nothing more, with the cause and the way out. */
+/**
+ * Thrown if a file, or the rest of it, cannot be read. The message gives the cause and a remedy.
+ */
 public final class UnreadableFileException extends IOException {
     private static final long serialVersionUID = 1L;
 

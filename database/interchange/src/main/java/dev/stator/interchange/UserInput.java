@@ -32,7 +32,10 @@ public final class UserInput {
         return Path.of(text);
     }
 
-    /** Returns the end of a URL's refusal. Java's HTTP clients take no host with an underscore. */
+    /**
+     * Returns advice to append to the error for an invalid URL, or nothing. Java's HTTP clients
+     * reject a host with an underscore.
+     */
     public static String hostAdvice(String url) {
         return url.matches("(?s)(\\w+://)?([^/?#]*@)?[\\w.-]*_[^/?#@]*([/?#].*)?")
                 ? "; a host name cannot have an underscore: use an alias without one, or the address"

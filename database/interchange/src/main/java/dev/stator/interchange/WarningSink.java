@@ -2,19 +2,22 @@ package dev.stator.interchange;
 
 import java.util.function.Consumer;
 
-/** Hears what a reader has guessed or left out. Unless it chooses otherwise, advice names flags. */
+/**
+ * Receives warnings about what a reader has guessed or skipped. By default their advice names
+ * command-line flags.
+ */
 @FunctionalInterface
 public interface WarningSink extends Consumer<String> {
     default void warn(Diagnostic diagnostic) {
         accept(diagnostic.withFlags());
     }
 
-    /** Hears that a file also has rows for other tables. */
+    /** Warns that a file also has rows for other tables. */
     default void otherTables(Diagnostic diagnostic) {
         warn(diagnostic);
     }
 
-    /** Returns notes that begin with the name of a file. */
+    /** Returns a sink that prefixes each warning with the name of a file. */
     default WarningSink forFile(String file) {
         WarningSink all = this;
         String prefix = file + ": ";

@@ -1,6 +1,6 @@
 /**
- * What every format of item files has in common: a file is a sequence of records, each asks for one
- * change of a table, and one that cannot be understood is told with its place.
+ * What all formats of item files share. A file is a sequence of records, each of which is one
+ * change of a table. An invalid record is reported with its position.
  */
 @NullMarked
 package dev.stator.interchange;

@@ -8,8 +8,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the attributes of an item, or the entries of a map, that are made once and never change:
- * unlike the constructors, it copies nothing. Of no use after it has given its result.
+ * Collects the attributes of an item, or the entries of a map. Unlike their constructors, it hands
+ * over its map without a copy, so it can build only one result.
  */
 public final class AttributesBuilder {
     private @Nullable Owned entries;
@@ -55,8 +55,7 @@ public final class AttributesBuilder {
     }
 
     /**
-     * The entries as an immutable map; copied, unless they come from a builder, which let go of
-     * them.
+     * Returns the entries as an immutable map. They are copied unless a builder has released them.
      */
     static SequencedMap<String, AttributeValue> frozen(
             SequencedMap<String, AttributeValue> entries) {
@@ -64,7 +63,7 @@ public final class AttributesBuilder {
                 entries instanceof Owned ? entries : new LinkedHashMap<>(entries));
     }
 
-    /** A map that nobody but a builder ever sees. */
+    /** A map to which only a builder has a mutable reference. */
     static final class Owned extends LinkedHashMap<String, AttributeValue> {
         @Serial private static final long serialVersionUID = 1L;
 

@@ -42,7 +42,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.clone();
     }
 
-    /** The array itself, for codecs that only read it. Never to be changed. */
+    /** Returns the backing array, for codecs. The caller must not change it. */
     public byte[] unsafeArray() {
         return bytes;
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class Item {
     public static final Item EMPTY = new Item(new LinkedHashMap<>());
 
-    /** An item in another form, of which its attributes are made once somebody asks for them. */
+    /** Another representation of an item, from which its attributes are decoded on first use. */
     public interface LazyForm {
         AttributesBuilder attributes();
 
@@ -20,12 +20,12 @@ public final class Item {
     private final @Nullable LazyForm form;
 
     /**
-     * Null until somebody asks. What is behind the reference is final, so that whoever finds one
-     * made by another thread finds it whole.
+     * Null until first use. The map's wrapper has final fields, so another thread that sees this
+     * reference sees the complete map.
      */
     private @Nullable SequencedMap<String, AttributeValue> attributes;
 
-    /** Negative until somebody asks; whoever does finds the same. */
+    /** Negative until first use. A race is harmless, since every thread computes the same size. */
     private int sizeBytes = -1;
 
     public Item(SequencedMap<String, AttributeValue> attributes) {
@@ -50,12 +50,12 @@ public final class Item {
         return decoded;
     }
 
-    /** What it was made from, where that is not its attributes. */
+    /** Returns the representation that backs this item, or null if it was built from attributes. */
     public @Nullable LazyForm form() {
         return form;
     }
 
-    /** As the service counts it, see {@link ItemSize}. */
+    /** Returns the size as the service counts it; see {@link ItemSize}. */
     int sizeBytes() {
         int size = sizeBytes;
         if (size < 0) {

@@ -6,12 +6,12 @@ import java.util.SequencedMap;
 import java.util.stream.LongStream;
 
 /**
- * Sizes in bytes as the service counts them for its limits and for capacity (developer guide,
- * "DynamoDB item sizes and formats"). They say nothing of how items are stored here.
+ * Computes sizes in bytes as the service counts them for its limits and for capacity (developer
+ * guide, "DynamoDB item sizes and formats"). They are unrelated to how Stator stores items.
  *
- * <p>Numbers are counted by a rule that follows from where an item becomes too large: one byte, and
- * one for each two significant digits, before and after the decimal point apart, and one for the
- * sign of a negative number. (The guide's own rule is coarser.)
+ * <p>A number takes one byte, one more if it is negative, and one for each two significant digits.
+ * The digits before and after the decimal point are counted separately. This rule was derived from
+ * the sizes at which the service refuses items; the guide's rule is coarser.
  */
 public final class ItemSize {
     /** 400 KB: an item of this size is accepted, one of a byte more is not. */
@@ -23,7 +23,7 @@ public final class ItemSize {
 
     private ItemSize() {}
 
-    /** Names and values. Counted once for each item. */
+    /** Returns the size of all names and values. The item caches it. */
     public static int of(Item item) {
         return item.sizeBytes();
     }

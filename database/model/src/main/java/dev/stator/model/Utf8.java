@@ -9,8 +9,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class Utf8 {
     /**
-     * From this length on, in chars, it is faster to let the platform make the UTF-8 form, which it
-     * does many bytes at a time, than to look at each char.
+     * From this length on, in chars, the JDK's bulk encoder is faster than a loop over the chars.
      */
     private static final int LONG_TEXT = 64;
 
@@ -34,7 +33,7 @@ public final class Utf8 {
         return bytes;
     }
 
-    /** Compares as unsigned UTF-8 bytes, without making them. */
+    /** Compares as unsigned UTF-8 bytes, without encoding the strings. */
     public static int compare(String left, String right) {
         int common = Math.min(left.length(), right.length());
         for (int i = 0; i < common; i++) {
@@ -55,7 +54,7 @@ public final class Utf8 {
     /** True if every surrogate is half of a pair, that is, if the text has a UTF-8 form at all. */
     public static boolean isWellFormed(String text) {
         if (text.length() >= LONG_TEXT) {
-            // What has no UTF-8 form is replaced there.
+            // The encoder replaces unpaired surrogates, so they do not survive a round trip.
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             return new String(bytes, StandardCharsets.UTF_8).equals(text);
         }

@@ -5,12 +5,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The acceptor of one replica: what it has promised and accepted, what of that is on disk, what is
- * committed, and whom it follows.
+ * The Paxos acceptor of one replica. It holds the promise, the log, the commit position and the
+ * leader that the replica follows.
  *
- * <p>Promises, grants and acceptances leave only after their fsync: an answer waits until every
- * record that was written before it is durable. State in memory runs ahead of the disk; a crash
- * forgets only what nobody was told.
+ * <p>The state in memory runs ahead of the disk. So a promise or an acknowledgement is sent only
+ * when every record written before it is durable, and a crash loses nothing that another node
+ * relies on.
+ *
+ * <p>A replica is in one of three states:
+ *
+ * <ul>
+ *   <li><b>Intact</b>: it has its log and its items.
+ *   <li><b>Store lost</b>: it votes and accepts entries as a log replica, until a snapshot is
+ *       installed.
+ *   <li><b>Log lost</b>: it neither votes nor writes, until a leader sends it a snapshot or a log
+ *       start. Unless the replica is joining, the leader must readmit it first.
+ * </ul>
+ *
+ * <p>The promise only rises, and a committed entry is never replaced.
  */
 final class Acceptor {
     private final GroupId group;
@@ -27,12 +39,12 @@ final class Acceptor {
     private long flushedLsn;
 
     /**
-     * Up to here committed entries are delivered only while the store takes them. A start may find
-     * more of them than the heap has room for as batches.
+     * Entries up to this LSN are delivered only while the store keeps up. After a restart, their
+     * batches might not all fit into the heap.
      */
     private long pacedLsn;
 
-    /** Up to where the log may be cut, as the leader of the promised ballot has said. */
+    /** The LSN up to which the leader of the promised ballot allows the log to be truncated. */
     private long truncateLsn;
 
     /**
@@ -41,33 +53,33 @@ final class Acceptor {
      */
     private Ballot leaderBallot = Ballot.NONE;
 
-    /** The run of its owner that leads in {@link #leaderBallot} or {@link #leaseBallot}. */
+    /** The incarnation of the node that leads in {@link #leaderBallot} or {@link #leaseBallot}. */
     private long leaderIncarnation;
 
-    /**
-     * The ballot for which this replica counts the group into its grant to the ballot's owner, or
-     * NONE.
-     */
+    /** The ballot for which this node's lease to the ballot's owner covers the group, or NONE. */
     private Ballot leaseBallot = Ballot.NONE;
 
     /**
-     * There are no items until a snapshot is installed. Until then this is a log replica, whatever
-     * its role is to be.
+     * Whether the replica lacks its items. It acts as a log replica until a snapshot is installed,
+     * whatever its role.
      */
     private boolean storeLost;
 
     /**
-     * The log is lost as well, with what was promised, accepted and granted: this replica takes no
-     * part, and writes nothing, until it has a snapshot that makes up for that.
+     * Whether the log is lost too, and with it all promises, entries and leases. The replica
+     * neither votes nor writes until a snapshot makes up for the loss.
      */
     private boolean logLost;
 
-    /** The ballot in which a leader has said which snapshot does, or NONE. */
+    /** The ballot of the leader that has readmitted this replica, or NONE. */
     private Ballot readmittedBy = Ballot.NONE;
 
     private long readmittedFromLsn;
 
-    /** It had no log to lose, or none that it needs: nobody has to take it back. */
+    /**
+     * Whether the replica is a new member. It has lost no log that it needs, so it requires no
+     * readmission.
+     */
     private boolean isJoining;
 
     private long recordsIssued;
@@ -87,9 +99,8 @@ final class Acceptor {
         this.port = port;
         this.promised = durable.promised();
         this.log = durable.log();
-        // Where the log was cut others may have come since. Whoever they are, they are no newer
-        // than
-        // its base, and so is every word of a removal that this replica need not heed.
+        // The members may have changed in the truncated part of the log. That configuration is no
+        // newer than the base, and neither is any removal notice that this replica may ignore.
         log.setBaseConfiguration(
                 new Configuration(log.baseLsn(), log.baseBallot(), origin.members(), List.of()));
         this.committedLsn = log.baseLsn();
@@ -98,20 +109,20 @@ final class Acceptor {
     }
 
     /**
-     * Tells what the store holds at the start. It may be ahead of the log: an entry can be
-     * committed by the others and flushed by the store before this replica's own record of it is
-     * durable. What is applied is committed, so the log then goes on above it.
+     * Aligns the log with the store at startup. The store may be ahead: the other members can
+     * commit an entry, and the store can flush it, before this replica's WAL record is durable. An
+     * applied entry is committed, so the log then continues above it.
      */
     void startFrom(long appliedLsn, Ballot appliedBallot, Configuration configuration) {
         Invariants.check(
                 appliedLsn >= log.baseLsn(),
-                "the store lacks what the log has cut",
+                "the store lacks what the log has truncated",
                 appliedLsn,
                 log.baseLsn());
         boolean hasRisen = promiseAtLeast(appliedBallot);
         if (appliedLsn > log.lastLsn() || !log.ballotAt(appliedLsn).equals(appliedBallot)) {
             log.restartAt(appliedLsn, appliedBallot);
-            log.setBaseConfiguration(configuration); // The record names them.
+            log.setBaseConfiguration(configuration); // The checkpoint records these members.
             persist(new GroupRecord.Checkpoint(promised, appliedLsn, appliedBallot, List.of()));
         } else if (hasRisen) {
             persist(new GroupRecord.Promised(promised));
@@ -122,7 +133,7 @@ final class Acceptor {
         flushedLsn = appliedLsn;
     }
 
-    /** The store was filled up to this entry by a snapshot, durably; the log goes on above it. */
+    /** Continues the log above the last entry of a snapshot that is durable in the store. */
     void installed(long lsn, Ballot ballot, Configuration configuration) {
         storeLost = false;
         flushedLsn = lsn;
@@ -131,8 +142,8 @@ final class Acceptor {
     }
 
     /**
-     * The log goes on above an entry, and there are no items: this replica had no log, or one that
-     * ends below what the others have cut.
+     * Continues the log above an entry, without items. This replica had no log, or its log ends
+     * below the others' truncation point.
      */
     void startLog(GroupMessage.LogStart start) {
         storeLost = true;
@@ -140,7 +151,10 @@ final class Acceptor {
         continueAbove(start.lsn(), start.lsnBallot(), start.configuration());
     }
 
-    /** What is held above a committed entry, and belongs to it, stays: others rely on that. */
+    /**
+     * Makes a committed entry the log's base. If the log holds that entry, the later ones stay,
+     * because other members rely on them.
+     */
     private void continueAbove(long lsn, Ballot ballot, Configuration configuration) {
         promiseAtLeast(ballot);
         if (lsn <= log.lastLsn() && lsn >= log.baseLsn() && log.ballotAt(lsn).equals(ballot)) {
@@ -148,7 +162,7 @@ final class Acceptor {
         } else {
             Invariants.check(
                     logLost || lsn >= committedLsn,
-                    "a log begins anew only above its committed entries",
+                    "a log restarts only above its committed entries",
                     lsn,
                     committedLsn);
             log.restartAt(lsn, ballot);
@@ -161,11 +175,14 @@ final class Acceptor {
         deliveredLsn = lsn;
     }
 
-    /** Whether a snapshot up to an LSN, or a log from there, makes this replica whole. */
+    /**
+     * Returns whether a snapshot or a log start at this LSN is recent enough to rebuild the
+     * replica.
+     */
     boolean isRebuiltBy(long lsn) {
         return logLost
                 ? isReadmitted() && lsn >= readmittedFromLsn
-                : lsn >= log.baseLsn(); // Which may have been cut past that meanwhile.
+                : lsn >= log.baseLsn(); // The log may have been truncated meanwhile.
     }
 
     private boolean isReadmitted() {
@@ -202,14 +219,14 @@ final class Acceptor {
         }
     }
 
-    /** What the store held is gone: nothing of it counts as flushed any more. */
+    /** Records that the store's content is gone, so no entry counts as flushed. */
     void loseStore() {
         storeLost = true;
         flushedLsn = 0;
         deliveredLsn = committedLsn;
     }
 
-    /** Tells the leader that is followed, if any, that only a snapshot helps. */
+    /** Reports the loss of the store or the log to the leader, if there is one. */
     void reportStoreLost() {
         if (!leaderBallot.equals(Ballot.NONE) && leaderBallot.equals(promised)) {
             port.send(leaderBallot.owner(), lossReport());
@@ -227,16 +244,17 @@ final class Acceptor {
     }
 
     /**
-     * What a node is told that is no member by the configuration in force, which is committed. The
-     * later the place, the fewer configurations there are that the node may still go by.
+     * Returns the notice for a node that the committed configuration excludes. It names the last
+     * committed entry, because a later entry supersedes more of the configurations that the node
+     * may hold.
      */
     GroupMessage.Removed removal() {
         return new GroupMessage.Removed(log.ballotAt(committedLsn), committedLsn);
     }
 
     /**
-     * What the next replica on this node must know, where a configuration at an LSN has removed
-     * this one: that counts only where it had a vote to give, or knows of one before it.
+     * Reports that the configuration at this LSN has removed the replica. The node's next replica
+     * inherits the promise and the LSN, unless this one has lost its log and so knows neither.
      */
     void removedAt(long lsn) {
         if (logLost && !isJoining) {
@@ -283,13 +301,15 @@ final class Acceptor {
                 && leases.isReachable(leaderBallot.owner(), leaderIncarnation, nowNanos);
     }
 
-    /** Whether the leader is heard, and answers what it is sent, and has done so for a while. */
+    /**
+     * Returns whether messages have gone to and from the leader without interruption for a while.
+     */
     boolean isConnectedToLeader(long nowNanos) {
         return !leaderBallot.equals(Ballot.NONE)
                 && leases.isConnected(leaderBallot.owner(), leaderIncarnation, nowNanos);
     }
 
-    /** Whether another member with items is on a node that is not heard. */
+    /** Returns whether another member with items is unreachable. */
     boolean hasUnreachableMember(long nowNanos) {
         return log.configuration().all().stream()
                 .filter(member -> member.role() != Member.Role.LOG && !member.node().equals(self))
@@ -322,10 +342,10 @@ final class Acceptor {
     }
 
     /**
-     * Sends the next message that was waiting for the disk, or gives it back if it is for this
-     * replica itself: a leader is its own acceptor, too.
+     * Sends the deferred messages whose records are durable, up to the first one for this replica
+     * itself. A leader is also its own acceptor.
      *
-     * @return the message to self, or null where nothing more is due
+     * @return that message, or null if no more are due
      */
     @Nullable GroupMessage nextDurableToSelf() {
         for (Deferred next = deferred.peek(); next != null; next = deferred.peek()) {
@@ -333,7 +353,7 @@ final class Acceptor {
                 return null;
             }
             deferred.remove();
-            // What was accepted in a ballot below the present promise is not confirmed any more.
+            // Entries that were accepted below the current promise are no longer acknowledged.
             boolean stale =
                     next.message instanceof GroupMessage.Accepted
                             && promised.isAbove(next.message.ballot());
@@ -369,8 +389,8 @@ final class Acceptor {
     }
 
     /**
-     * Promises a ballot above the present one; no lease may bind this replica, unless the ballot's
-     * owner is elected.
+     * Promises a higher ballot. No lease may bind this replica, unless the ballot's owner is
+     * already elected.
      */
     void promise(Ballot ballot) {
         Invariants.check(ballot.isAbove(promised), "promises only rise", ballot, promised);
@@ -379,8 +399,9 @@ final class Acceptor {
     }
 
     /**
-     * In memory only. Also for the ballot of an entry that comes into the log from a store or a
-     * snapshot: else a leader of an earlier ballot would be told that its own entry is held there.
+     * Raises the promise in memory only. This is also needed for the ballot of an entry that comes
+     * from a store or a snapshot. Otherwise the replica would acknowledge an earlier leader's entry
+     * at that LSN.
      *
      * @return whether the promise has risen
      */
@@ -422,10 +443,10 @@ final class Acceptor {
 
     // ---- Phase 2
 
-    /** Takes entries of the leader of a ballot that is not below the promise. */
+    /** Accepts entries from a leader whose ballot is not below the promise. */
     void onAccept(NodeId from, GroupMessage.Accept accept, long nowNanos) {
         if (logLost) {
-            promised = accept.ballot(); // Written with the snapshot.
+            promised = accept.ballot(); // It is persisted with the snapshot.
         } else if (accept.ballot().isAbove(promised)) {
             promise(accept.ballot());
         }
@@ -454,14 +475,14 @@ final class Acceptor {
         long committedBefore = committedLsn;
         commitTo(Math.min(accept.committedLsn(), heldLsn));
         truncateTo(accept.truncateLsn());
-        // News of what is committed need no answer: who misses them asks for them.
+        // A commit update needs no answer, because a follower that misses one asks for it.
         boolean isCommitUpdate = accept.entries().isEmpty() && committedLsn > committedBefore;
         if (!isCommitUpdate) {
             sendWhenDurable(from, accepted(heldLsn));
         }
     }
 
-    /** The confirmation that the leader's log is held up to an LSN. */
+    /** Returns the acknowledgement of the leader's log up to an LSN. */
     GroupMessage.Accepted accepted(long heldLsn) {
         return new GroupMessage.Accepted(
                 promised,
@@ -471,7 +492,7 @@ final class Acceptor {
                 leaseBallot.equals(promised) ? leases.incarnation() : 0);
     }
 
-    /** Tells the leader that is followed, if any, what is committed and flushed here. */
+    /** Reports the committed and the flushed LSN to the leader, if there is one. */
     void confirmToLeader() {
         if (leaderBallot.equals(promised) && !leaderBallot.equals(Ballot.NONE)) {
             sendWhenDurable(leaderBallot.owner(), accepted(committedLsn));
@@ -487,8 +508,8 @@ final class Acceptor {
     }
 
     /**
-     * From where on the leader should try: below the run of entries whose ballot the leader does
-     * not have there.
+     * Returns the LSN from which the leader should resend. It skips back over all uncommitted
+     * entries of the conflicting ballot.
      */
     private long tryFrom(long previousLsn) {
         if (previousLsn > log.lastLsn()) {
@@ -504,9 +525,9 @@ final class Acceptor {
     }
 
     /**
-     * Appends what is not held yet. An entry that differs from the one held at its LSN was never
-     * chosen, nor was anything above it; entries that are the same stay, so that nothing that
-     * others rely on leaves the log even for a moment.
+     * Appends the entries that the log lacks. A conflicting entry of the log was never chosen, nor
+     * was any later one, so these are removed. Matching entries are never removed, even briefly,
+     * because other members rely on them.
      */
     void merge(List<LogEntry> entries) {
         int fresh = 0;
@@ -544,10 +565,10 @@ final class Acceptor {
                 ballot.equals(promised), "a leader has promised its own ballot", ballot, promised);
         leaderBallot = ballot;
         leaderIncarnation = leases.incarnation();
-        pacedLsn = Math.min(pacedLsn, log.lastLsn()); // Its own writes never wait.
+        pacedLsn = Math.min(pacedLsn, log.lastLsn()); // A leader's own writes are never paced.
     }
 
-    /** The leader of the ballot leads no more, and relies on no lease that it has for it. */
+    /** Handles that the ballot's leader has stepped down, and no longer relies on its lease. */
     void onSteppedDown(Ballot ballot) {
         if (leaderBallot.equals(ballot)) {
             leaderBallot = Ballot.NONE;
@@ -557,7 +578,7 @@ final class Acceptor {
         }
     }
 
-    // ---- Commit and trim
+    // ---- Commit and truncation
 
     void commitTo(long lsn) {
         if (lsn > committedLsn) {
@@ -590,9 +611,9 @@ final class Acceptor {
     }
 
     /**
-     * The log may be cut up to there. It never is above what this replica's own store has on disk;
-     * what is left is cut once that is flushed, for an idle leader does not say it again. A replica
-     * without items relies on the stores of two others.
+     * Allows truncation up to an LSN. Only entries that this replica's store has flushed are
+     * dropped now. The LSN is remembered for the rest, because an idle leader does not resend it. A
+     * replica without items relies on the stores of two others.
      */
     void truncateTo(long lsn) {
         truncateLsn = Math.max(truncateLsn, lsn);
@@ -602,7 +623,7 @@ final class Acceptor {
         if (releasedLsn > log.baseLsn()) {
             Invariants.check(
                     releasedLsn <= committedLsn && (storeLost || releasedLsn <= flushedLsn),
-                    "a log is cut only below what is committed, and what its store has flushed",
+                    "a log is truncated only below what is committed, and what its store has flushed",
                     releasedLsn,
                     flushedLsn);
             log.truncateTo(releasedLsn);

@@ -1,14 +1,15 @@
 package dev.stator.replication;
 
 /**
- * How a member catches up with entries that its leader's log has cut, and the leader's node has
- * kept in files: one message at a time, each read when the one before is confirmed.
+ * Tracks a member that catches up from the backlog: entries that the leader has truncated from its
+ * log, and keeps in files. The next message is read when the member has acknowledged the previous
+ * one.
  */
 final class BacklogCursor {
     private boolean isUsed;
     private boolean awaitsRead;
 
-    /** Where files began that did not reach back as far as was wanted. */
+    /** The LSN at which the backlog began when it last lacked the requested entry. */
     private long triedLsn = -1;
 
     private boolean wasChecked;
@@ -33,7 +34,7 @@ final class BacklogCursor {
         awaitsRead = false;
     }
 
-    /** The member has all that was cut: what it lacks next is not compared with what it lacked. */
+    /** Resets the measured lag, because the member has all truncated entries. */
     void caughtUp() {
         wasChecked = false;
     }
@@ -47,8 +48,9 @@ final class BacklogCursor {
     }
 
     /**
-     * Whether files that begin later than wanted are worth one try. A member whose last entries
-     * were never committed asks for all of their ballot, though it may have most of it.
+     * Returns true once for each backlog that begins later than requested. It may suffice: a member
+     * whose last entries were never committed asks for all entries of their ballot, though it may
+     * have most of them.
      */
     boolean tryOnce(long firstLsn) {
         boolean isNew = firstLsn != triedLsn;
@@ -56,7 +58,10 @@ final class BacklogCursor {
         return isNew;
     }
 
-    /** Whether the member lacks as much as a period ago: the log grows faster than it is sent. */
+    /**
+     * Returns whether the member's lag has not shrunk within a period, so that it would never catch
+     * up.
+     */
     boolean fallsBehind(long missing, long periodNanos, long nowNanos) {
         long elapsedNanos = nowNanos - checkedAtNanos;
         if (wasChecked && elapsedNanos < periodNanos) {

@@ -1,10 +1,10 @@
 package dev.stator.replication;
 
 /**
- * A part of a log that was cut, as a member needs it next.
+ * The range of truncated entries that a member needs next.
  *
- * @param afterLsn excluded
- * @param toLsn included
- * @param maxBytes of one message
+ * @param afterLsn exclusive
+ * @param toLsn inclusive
+ * @param maxBytes the size of one message
  */
 public record BacklogRange(long afterLsn, long toLsn, int maxBytes) {}

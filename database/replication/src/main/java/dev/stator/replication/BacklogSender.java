@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Sends members what a leader's log has cut, from the files of its node. These entries are
- * committed, so they are the same in every log, and go as any others do. A member gets a snapshot
- * instead where the files lack its next entry, and where it does not gain on the log.
+ * Sends members the entries that the leader has truncated from its log, and keeps in files. They
+ * are committed, so they are the same in every log and travel in ordinary Accept messages. A member
+ * gets a snapshot instead if the files lack its next entry, or if its lag does not shrink.
  */
 public final class BacklogSender {
-    /** For so many stalls' time a member may lack as much as before. */
+    /** A member's lag must shrink within this many stall timeouts. */
     private static final int STALLS_WITHOUT_GAIN = 6;
 
     private final Leadership leadership;
@@ -29,7 +29,10 @@ public final class BacklogSender {
         this.port = port;
     }
 
-    /** Above which LSN a member may need entries; {@code Long.MAX_VALUE} where none does. */
+    /**
+     * Returns the LSN above which a member may need entries, or {@code Long.MAX_VALUE} if none
+     * does.
+     */
     long neededAboveLsn() {
         long lsn = Long.MAX_VALUE;
         for (Progress follower : followers.values()) {
@@ -40,7 +43,7 @@ public final class BacklogSender {
         return lsn;
     }
 
-    /** Asks for the member's next entries, once it has the last ones. */
+    /** Requests the member's next entries, once it has acknowledged the previous ones. */
     void readNext(Progress follower, long nowNanos) {
         if (follower.backlog.awaitsRead() || !follower.hasConfirmedAll()) {
             return;
@@ -55,7 +58,7 @@ public final class BacklogSender {
         }
     }
 
-    /** What is to be read for a member now; empty where it waits no more. */
+    /** Returns the range to read for a member, or empty if it no longer waits. */
     public Optional<BacklogRange> wantedBy(NodeId node) {
         return waiting(node)
                 .map(follower ->
@@ -70,10 +73,10 @@ public final class BacklogSender {
     }
 
     /**
-     * The files were read.
+     * Sends a member the entries that were read from the files.
      *
-     * @param read the first entries of the stretch that follow each other, behind the one that
-     *     precedes them, of which LSN and ballot count; empty where there are none
+     * @param read the first consecutive entries of the range, or empty if there are none. They are
+     *     preceded by one more entry, of which only LSN and ballot are used
      */
     public void onRead(NodeId node, BacklogRange range, List<LogEntry> read, long nowNanos) {
         waiting(node).ifPresent(follower -> onRead(follower, range, read, nowNanos));
@@ -82,7 +85,7 @@ public final class BacklogSender {
     private void onRead(Progress follower, BacklogRange range, List<LogEntry> read, long nowNanos) {
         follower.backlog.readEnds();
         if (follower.nextLsn != range.afterLsn() + 1 || !follower.needsOnlyLog()) {
-            leadership.sendEntries(follower, nowNanos); // It has said something new meanwhile.
+            leadership.sendEntries(follower, nowNanos); // The member's state has changed meanwhile.
             return;
         }
         if (read.isEmpty()
@@ -95,7 +98,7 @@ public final class BacklogSender {
         Invariants.check(
                 entries.getLast().lsn() == read.getFirst().lsn() + entries.size()
                         && entries.getLast().lsn() <= acceptor.committedLsn(),
-                "a backlog is a stretch of the committed log",
+                "a backlog is a range of the committed log",
                 read.getFirst(),
                 entries.getLast());
         follower.rewindTo(entries.getFirst().lsn());

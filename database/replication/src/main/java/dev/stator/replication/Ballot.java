@@ -11,7 +11,7 @@ public record Ballot(long round, NodeId owner) implements Comparable<Ballot> {
     /** Below every ballot that is ever used. */
     public static final Ballot NONE = new Ballot(0, new NodeId(0, 0));
 
-    /** A message of a run does not outlive so many later ones. */
+    /** No message of an incarnation outlives this many later incarnations. */
     private static final int INCARNATION_MODULUS = 1 << 10;
 
     @Override
@@ -30,9 +30,9 @@ public record Ballot(long round, NodeId owner) implements Comparable<Ballot> {
     }
 
     /**
-     * The lowest ballot above this one that a run of a node may use. No two runs that can still
-     * hear of each other share any: one that has forgotten its ballots, with its disk or what was
-     * not on it, does not take a promise for its own that was made to an earlier run.
+     * Returns the lowest higher ballot that this incarnation of a node may use. Incarnations whose
+     * messages can overlap share no ballot. So a node that has forgotten its ballots, by a crash or
+     * a lost disk, cannot count a promise that was made to an earlier incarnation.
      */
     Ballot next(NodeId newOwner, long incarnation) {
         long lowest = round + 1;
@@ -40,7 +40,7 @@ public record Ballot(long round, NodeId owner) implements Comparable<Ballot> {
                 lowest + Math.floorMod(incarnation - lowest, INCARNATION_MODULUS), newOwner);
     }
 
-    /** Written out, as for {@link NodeId}. */
+    /** Is hand-written for speed, as in {@link NodeId}. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Ballot that && round == that.round && owner.equals(that.owner);

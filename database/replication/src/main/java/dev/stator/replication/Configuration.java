@@ -8,25 +8,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a replication group, and which of them make up a quorum.
+ * The members of a replication group, and which of them form a quorum.
  *
- * <p>A configuration is an entry of the log, and in force at whoever holds that entry, committed or
- * not: the last one of a log counts. Members are exchanged by way of a <em>joint</em> one, which
- * has the old members and their successors, and where a quorum is a majority of both. So no two
- * quorums of configurations that may be in force at once are without a common member.
+ * <p>A configuration is a log entry. Each replica uses the last one in its log, committed or not.
+ * Members change through a <em>joint</em> configuration, whose quorum is a majority of the old
+ * members and a majority of their successors. So the quorums of any two configurations that may be
+ * in force at once intersect.
  *
- * @param lsn of the entry; zero of the first members, which are in no entry
- * @param ballot of the entry
- * @param successors of a joint configuration; else none
+ * @param lsn the entry's LSN; zero for the initial members, which are in no entry
+ * @param ballot the entry's ballot
+ * @param successors empty unless the configuration is joint
  */
 public record Configuration(
         long lsn, Ballot ballot, List<Member> members, List<Member> successors) {
-    /** Members that an entry names at most, of either kind. */
+    /** Bounds the members of an entry, and also its successors. */
     static final int MEMBERS_MAX = 100;
 
     private static final byte VERSION = 1;
 
-    /** In the order of their codes. */
+    /** A role's index is its code. */
     private static final List<Member.Role> ROLES =
             List.of(Member.Role.STORAGE, Member.Role.LOG, Member.Role.ABSENT);
 
@@ -37,7 +37,7 @@ public record Configuration(
         successors = List.copyOf(successors);
     }
 
-    /** What a group begins with. */
+    /** Returns a group's initial configuration. */
     public static Configuration first(List<Member> members) {
         return new Configuration(0, Ballot.NONE, members, List.of());
     }
@@ -67,7 +67,10 @@ public record Configuration(
         return first(successors).encode();
     }
 
-    /** All members, the present ones first; of one that changes its role as it will be. */
+    /**
+     * Returns the current members, and then the new ones. A member whose role changes has its
+     * future role.
+     */
     public List<Member> all() {
         if (!isJoint()) {
             return members;
@@ -89,7 +92,7 @@ public record Configuration(
         return find(members, node) != null || find(successors, node) != null;
     }
 
-    /** Whether a node is counted, among the present members or their successors. */
+    /** Whether a node has a vote, among the present members or their successors. */
     boolean hasVoter(NodeId node) {
         Member member = find(members, node);
         Member successor = find(successors, node);
@@ -111,7 +114,7 @@ public record Configuration(
         return member != null && member.role() == role;
     }
 
-    /** Of a configuration that is no joint one, its member on a node; null where there is none. */
+    /** Returns the member on a node, or null. Successors are ignored. */
     @Nullable Member member(NodeId node) {
         return find(members, node);
     }

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * One attempt to become leader.
  *
  * <pre>
- * INQUIRING ──a quorum hears no leader──► PREPARING ──a quorum promised──► ADOPTING ──the best log is held──► won
- *     │ somebody hears one, or time is up     │ refused, or time is up         │ refused, or time is up
- *     └──────────────────────────────────────►└───────────────────────────────►└──────────────────────────► lost
+ * PRE_VOTING ──a quorum has no leader──► PREPARING ──a quorum promised──► ADOPTING ──the best log is held──► WON
+ *     │ a member has one, or timeout         │ refusal or timeout             │ refusal or timeout
+ *     └─────────────────────────────────────►└───────────────────────────────►└──────────────────────────► LOST
  * </pre>
  *
- * <p>Inquiring first keeps a member that alone cannot hear the leader from disturbing it (ATC'22,
- * section 6.2). Adopting takes one acceptor's whole log, the one whose last entry has the highest
- * ballot and then LSN, never a mixture of several: every entry was evaluated on exactly the log
- * below it.
+ * <p>The pre-vote keeps a single member that cannot reach the leader from deposing it (ATC'22,
+ * section 6.2). The candidate adopts the whole log of one acceptor: the one whose last entry has
+ * the highest ballot, and then LSN. It never mixes logs, because every entry was evaluated on
+ * exactly the log below it.
  */
 final class Election {
     /** How far an attempt has come. */
@@ -45,7 +45,7 @@ final class Election {
     private Ballot ballot = Ballot.NONE;
 
     /**
-     * The ballot by which a member has ended this replica's leadership, if that began the attempt.
+     * The higher promise that ended this replica's leadership and started the election, or NONE.
      */
     private Ballot rival = Ballot.NONE;
 
@@ -68,8 +68,8 @@ final class Election {
     }
 
     /**
-     * Whether a quorum has promised. Lost after that, the attempt has held up the others for
-     * nothing: this replica lacks what it needs to lead, and should let them go first.
+     * Returns whether a quorum has promised. A candidate that loses after that cannot lead yet and
+     * has only delayed the others, so it should let them go first.
      */
     boolean promisedByQuorum() {
         return promisedByQuorum;
@@ -86,7 +86,7 @@ final class Election {
     }
 
     /**
-     * @param isOutdated the leader that the member may hear is known to have resigned
+     * @param isOutdated whether the member's leader is known to have resigned
      */
     void onPreVoteAnswer(
             NodeId from, GroupMessage.PreVoteAnswer answer, boolean isOutdated, long nowNanos) {
@@ -105,11 +105,11 @@ final class Election {
     }
 
     /**
-     * Begins the attempt of a leader that a member has refused. Only a ballot above its promise
-     * brings that member back.
+     * Starts the election of a leader that a member has refused. That member only follows a ballot
+     * above its promise.
      *
-     * @param heldLease if so, nobody leads in the promised ballot. Otherwise a successor may, whom
-     *     a higher ballot would depose
+     * @param heldLease if true, no node leads in the promised ballot. Otherwise a successor may,
+     *     and a pre-vote avoids deposing it
      */
     void outbid(Ballot promised, boolean heldLease, long nowNanos) {
         rival = promised;
@@ -145,8 +145,8 @@ final class Election {
     }
 
     /**
-     * Goes on where a quorum has promised. Which one that is the log says that is to be adopted,
-     * and it may name other members than the one that was held before.
+     * Adopts the best log once a quorum has promised. The adopted log decides what a quorum is, and
+     * may name other members, so this runs again after the adoption.
      */
     private void adoptBestLog(long nowNanos) {
         if (!configuration().isQuorum(promises.keySet()) || !promises.containsKey(leases.self())) {
@@ -175,8 +175,8 @@ final class Election {
     }
 
     /**
-     * Up to where this log is known to equal a better one. Two logs that end in the same ballot are
-     * both prefixes of the log of that ballot's leader.
+     * Returns the LSN up to which this log is known to equal a better one. Two logs that end in the
+     * same ballot are both prefixes of the log of that ballot's leader.
      */
     private long sharedLsn(GroupMessage.Promise better) {
         ReplicaLog log = acceptor.log();
@@ -200,7 +200,7 @@ final class Election {
             return;
         }
         if (fetched.fromLsn() != fetchFromLsn) {
-            return; // A repeated answer.
+            return; // The answer is a duplicate.
         }
         acceptor.merge(fetched.entries());
         long reached = fetched.fromLsn() + fetched.entries().size() - 1;

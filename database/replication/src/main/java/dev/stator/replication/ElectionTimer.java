@@ -4,12 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * When a member tries to become leader, while it hears none: the members take turns. The first one
- * begins, as placement wants it. The others follow in an order that half of the groups have the
- * other way round, so that those which one node led are spread over the nodes that are left.
+ * Decides when a member without a leader starts an election. The members take turns, and the
+ * preferred leader is first. Half of the groups reverse the order of the others, so a failed node's
+ * leaderships spread over the remaining nodes.
  */
 final class ElectionTimer {
-    /** From there on an attempt that fails puts the next one off no further. */
+    /** The backoff stops growing after this many lost elections. */
     private static final int FAILURES_MAX = 4;
 
     private final NodeId self;
@@ -27,12 +27,11 @@ final class ElectionTimer {
         this.timing = timing;
     }
 
-    /** This one leads, or did last. */
     void setLastLeader(NodeId leader) {
         lastLeader = leader;
     }
 
-    /** Somebody leads: what was planned is void. */
+    /** Resets the backoff, because a leader is elected. */
     void onElected(NodeId leader) {
         failures = 0;
         lastLeader = leader;
@@ -56,14 +55,14 @@ final class ElectionTimer {
         isSet = true;
     }
 
-    /** At this member's turn, where nothing is planned yet. */
+    /** Sets the timer to this member's turn, unless it is set. */
     void setIfUnset(List<Member> members, long nowNanos) {
         if (!isSet) {
             set(nowNanos + rank(members) * timing.staggerNanos());
         }
     }
 
-    /** At this member's turn among the successors that a leader has named, or after all of them. */
+    /** Sets the timer to this member's turn among the named successors, or after all of them. */
     void setAmong(List<NodeId> successors, long nowNanos) {
         int turn = successors.contains(self) ? successors.indexOf(self) : successors.size() + 1;
         set(nowNanos + turn * timing.staggerNanos());
@@ -78,10 +77,10 @@ final class ElectionTimer {
     }
 
     /**
-     * An attempt has failed.
+     * Backs off after a lost election.
      *
-     * @param promisedByQuorum the others wait for a lease after their promise; one that needs a
-     *     snapshot before it can lead must not come back before they had their turn
+     * @param promisedByQuorum if true, the other members wait for one lease after their promise.
+     *     This one may need a snapshot before it can lead, so it must not retry before their turns
      */
     void onLost(boolean promisedByQuorum, List<Member> members, long nowNanos) {
         failures = Math.min(failures + 1, FAILURES_MAX);
@@ -89,7 +88,7 @@ final class ElectionTimer {
         set(nowNanos + backoff + (rank(members) + 1L) * failures * timing.staggerNanos());
     }
 
-    /** Until the time of the plan; not above zero once it has come. */
+    /** Returns the time until the election is due; zero or less once it is. */
     long leftNanos(long nowNanos) {
         return atNanos - nowNanos;
     }
@@ -103,7 +102,7 @@ final class ElectionTimer {
         return own > turn(members, lastLeader) ? own - 1 : own;
     }
 
-    /** Without regard to who led; that of nobody is behind all. */
+    /** Returns a node's turn, regardless of the last leader. A non-member comes last. */
     private int turn(List<Member> members, NodeId node) {
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).node().equals(node)) {

@@ -1,8 +1,8 @@
 package dev.stator.replication;
 
 /**
- * What a replica says again from time to time while it lacks its items, its log, its membership or
- * the news of a commit. An idle leader has no other reason to attend to it.
+ * Resends a follower's requests while it lacks its items, its log, its membership or a commit
+ * update. An idle leader would not notice otherwise.
  */
 final class FollowerRetries {
     private final Acceptor acceptor;
@@ -11,10 +11,10 @@ final class FollowerRetries {
     private boolean isStoreLossReported;
     private long storeLossReportedNanos;
 
-    /** When a leader last sent something, or this replica asked; zero before that. */
+    /** The time of the last message from a leader or the last membership check, or zero. */
     private long lastContactNanos;
 
-    /** How often it has asked what is committed since a leader last sent something. */
+    /** The requests for a commit update since the last message from a leader. */
     private int unansweredRequests;
 
     FollowerRetries(Acceptor acceptor, GroupPort port) {
@@ -23,18 +23,17 @@ final class FollowerRetries {
         this.port = port;
     }
 
-    /** A leader has sent something. */
     void onLeaderContact(long nowNanos) {
         lastContactNanos = nowNanos;
         unansweredRequests = 0;
     }
 
     /**
-     * A follower that holds entries and hears no more of them says what it takes to be committed.
-     * It is not the leader who asks: that would be two more messages after each write to a group
-     * that is seldom written to. It waits twice as long each time, until the leader asks anyway.
+     * Reports the commit position if the follower holds uncommitted entries and gets no update. A
+     * probe by the leader would cost two more messages for each write to a rarely written group.
+     * The wait doubles each time, until the leader probes anyway.
      *
-     * @return until it is to ask again
+     * @return the time until the next retry
      */
     long requestCommitUpdate(long nowNanos) {
         if (acceptor.committedLsn() == acceptor.log().lastLsn()
@@ -57,9 +56,7 @@ final class FollowerRetries {
         return timing.retransmitNanos() << unansweredRequests;
     }
 
-    /**
-     * @return until it is to be told again
-     */
+    /** Reports the loss if that is due, and returns the time until the next retry. */
     long reportStoreLost(long nowNanos) {
         long everyNanos = acceptor.logLost() ? timing.retransmitNanos() : timing.leaseNanos();
         if (!isStoreLossReported || nowNanos - storeLossReportedNanos >= everyNanos) {
@@ -71,12 +68,13 @@ final class FollowerRetries {
     }
 
     /**
-     * Who is no member as far as it knows, or knows nothing, and gets no entries, was perhaps to
-     * become one and is not any more. The leader tells, or where none is heard the members.
+     * Sends a pre-vote, to which a removed replica gets a removal notice. A future member that
+     * receives no entries may belong to an abandoned change. It asks the leader, or all members if
+     * no leader is reachable.
      */
     void checkMembership(long nowNanos) {
         if (lastContactNanos == 0) {
-            lastContactNanos = nowNanos; // It has just begun.
+            lastContactNanos = nowNanos; // The replica has just started.
         }
         if (nowNanos - lastContactNanos < timing.stallNanos()) {
             return;

@@ -11,12 +11,15 @@ public record GroupId(long value) implements Comparable<GroupId> {
     /** The number of a node's shards divides this. */
     public static final int SHARDS_MAX = 16;
 
-    /** Which of so many shards of a node has the group. */
+    /** Returns the shard that owns the group, on a node with this many shards. */
     public int shard(int shards) {
         return (int) Long.remainderUnsigned(value, shards);
     }
 
-    /** The first identity from a number on that is in this one's shard, as a child has to be. */
+    /**
+     * Returns the first id from a number on that is in this group's shard. A split's child needs
+     * such an id.
+     */
     public GroupId inSameShardFrom(long least) {
         return new GroupId(least + Math.floorMod(value - least, SHARDS_MAX));
     }

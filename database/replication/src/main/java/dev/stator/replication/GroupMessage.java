@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What members of one replication group say to each other. Messages may be lost, delayed, repeated
+ * A message between the members of one replication group. Messages may be lost, delayed, duplicated
  * and reordered; each carries the ballot it belongs to, and a receiver that has promised a higher
  * one does not act on it.
  *
@@ -21,9 +21,9 @@ public sealed interface GroupMessage {
     }
 
     /**
-     * What a node answers that has no replica of the group, or none any more: it leads in no
-     * ballot. Else a member that has a late message of the replica that led would take it for its
-     * leader as long as it hears the node.
+     * Returns the answer of a node that has no replica of the group. The node denies that it leads.
+     * Otherwise a delayed message of its former replica could make a member follow the node for as
+     * long as it is reachable.
      */
     default Optional<GroupMessage> answerWithoutReplica(NodeId node) {
         if (this instanceof Removed) {
@@ -35,25 +35,26 @@ public sealed interface GroupMessage {
     }
 
     /**
-     * A member that has not heard from the leader asks the others before it starts an election
+     * Asks the other members whether they reach a leader, before the sender raises its ballot
      * (ATC'22, section 6.2).
      *
-     * @param ballot the highest ballot that the asker has promised
+     * @param ballot the highest ballot that the sender has promised
      */
     record PreVote(Ballot ballot) implements GroupMessage {}
 
     /**
-     * Answers an {@link PreVote}.
+     * Answers a {@link PreVote}.
      *
-     * @param leaderHealthy whether the sender hears a leader of the group now, or is a healthy one
+     * @param leaderHealthy whether the sender reaches a leader of the group now, or is a healthy
+     *     one
      */
     record PreVoteAnswer(Ballot ballot, boolean leaderHealthy) implements GroupMessage {}
 
     /**
      * Phase 1a.
      *
-     * @param committedLsn up to where the candidate knows the log to be committed; for whoever
-     *     reads along, no receiver acts on it
+     * @param committedLsn the candidate's commit position. It only serves diagnosis; no receiver
+     *     acts on it
      */
     record Prepare(Ballot ballot, long committedLsn) implements GroupMessage {}
 
@@ -94,11 +95,11 @@ public sealed interface GroupMessage {
             implements GroupMessage {}
 
     /**
-     * Phase 2a, for any number of entries, none included. The receiver appends them only on top of
-     * the entry named by {@code previousLsn} and {@code previousBallot}.
+     * Phase 2a, for any number of entries, even zero. The receiver appends them only on top of the
+     * entry named by {@code previousLsn} and {@code previousBallot}.
      *
-     * @param committedLsn up to where the log is committed
-     * @param truncateLsn up to where entries are no longer needed by the group
+     * @param committedLsn the LSN up to which the log is committed
+     * @param truncateLsn the LSN up to which the members may truncate their logs
      * @param incarnation the incarnation of the leader
      */
     record Accept(
@@ -111,7 +112,10 @@ public sealed interface GroupMessage {
             long incarnation)
             implements GroupMessage {
 
-        /** The same as news alone, from a leader that has yet to send the entries. */
+        /**
+         * Returns the message as a mere commit update, as if the leader had not sent the entries
+         * yet.
+         */
         public Accept withoutEntries() {
             return new Accept(
                     ballot,
@@ -127,22 +131,22 @@ public sealed interface GroupMessage {
     /**
      * Phase 2b: the sender has on disk the leader's log up to {@code lsn}.
      *
-     * @param committedLsn up to where the sender knows the log to be committed
-     * @param flushedLsn up to where the sender's store holds the effects on disk
-     * @param leaseIncarnation the incarnation of the sender, which from now on counts this group
-     *     into the lease that its heartbeat answers renew; zero where it grants none
+     * @param committedLsn the LSN up to which the sender knows the log to be committed
+     * @param flushedLsn the LSN up to which the sender's store holds the effects on disk
+     * @param leaseIncarnation the incarnation of the sender, whose lease covers this group from now
+     *     on; zero if it grants no lease
      */
     record Accepted(
             Ballot ballot, long lsn, long committedLsn, long flushedLsn, long leaseIncarnation)
             implements GroupMessage {}
 
     /**
-     * The sender's log does not hold the previous entry of an {@link Accept}.
+     * The sender's log lacks the previous entry of an {@link Accept}.
      *
-     * @param tryFromLsn the leader should go on from here; never above the sender's end of log + 1,
-     *     and {@link #NO_LOG} where the sender has no log that could go on
-     * @param flushedLsn up to where the sender's store holds the effects on disk; where it has no
-     *     log, what it must know to be committed before it votes
+     * @param tryFromLsn the LSN from which the leader should resend, at most one above the sender's
+     *     log; {@link #NO_LOG} if the sender has no usable log
+     * @param flushedLsn the LSN that the sender's store has flushed. Without a log, the LSN that
+     *     the sender must know to be committed before it votes
      */
     record Behind(Ballot ballot, long tryFromLsn, long flushedLsn) implements GroupMessage {
         /** In the place of an LSN: the sender needs a snapshot, or a start of its log. */
@@ -156,10 +160,10 @@ public sealed interface GroupMessage {
     record StoreEmpty(Ballot ballot) implements GroupMessage {}
 
     /**
-     * The answer to a log replica that has no log yet, or lacks what was cut: its log goes on above
-     * an entry that is committed.
+     * Lets a log replica start its log above a committed entry. The replica has no log yet, or
+     * lacks truncated entries.
      *
-     * @param configuration in force at that entry
+     * @param configuration the one in force at that entry
      */
     record LogStart(Ballot ballot, long lsn, Ballot lsnBallot, Configuration configuration)
             implements GroupMessage {}
@@ -168,7 +172,7 @@ public sealed interface GroupMessage {
      * The sender has lost its log, and with it what it promised, accepted and granted. It takes no
      * part until it is {@linkplain Readmission readmitted}.
      *
-     * @param incarnation of the sender: a log that is lost again is another loss
+     * @param incarnation the sender's, which distinguishes this loss from a later one
      */
     record LogLost(Ballot ballot, long incarnation) implements GroupMessage {}
 
@@ -177,16 +181,15 @@ public sealed interface GroupMessage {
      * or further.
      *
      * @param incarnation of the receiver that this answers
-     * @param lsn the end of the leader's log when all other members had confirmed the leader anew
+     * @param lsn the end of the leader's log when all other members had confirmed the leader again
      */
     record Readmission(Ballot ballot, long incarnation, long lsn) implements GroupMessage {}
 
     /**
-     * The receiver is no member any more.
+     * The receiver is no longer a member.
      *
-     * @param ballot of an entry that is committed, and at which the configuration in force is
-     *     without the receiver
-     * @param lsn of that entry
+     * @param ballot the ballot of a committed entry whose configuration excludes the receiver
+     * @param lsn that entry's LSN
      */
     record Removed(Ballot ballot, long lsn) implements GroupMessage {}
 
@@ -200,9 +203,9 @@ public sealed interface GroupMessage {
     record Resigned(Ballot ballot) implements GroupMessage {}
 
     /**
-     * Says the same as {@link Resigned}, and who is to lead next. Members pass it on.
+     * Acts as {@link Resigned}, and names the next leader. Members forward it.
      *
-     * @param successors in the order of their turns; the first one campaigns at once
+     * @param successors in the order of their turns; the first starts an election at once
      */
     record LeadershipTransfer(Ballot ballot, List<NodeId> successors) implements GroupMessage {
         public LeadershipTransfer {
@@ -213,7 +216,7 @@ public sealed interface GroupMessage {
             return successors.indexOf(node) == 0;
         }
 
-        /** What the first successor says where it does not want to lead. */
+        /** Returns the message that the first successor sends if it declines to lead. */
         LeadershipTransfer toNextSuccessor() {
             return new LeadershipTransfer(ballot, successors.subList(1, successors.size()));
         }

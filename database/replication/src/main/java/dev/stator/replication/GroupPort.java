@@ -1,8 +1,8 @@
 package dev.stator.replication;
 
 /**
- * Where a replication group's effects go. Calls are made by the group's owner thread from within
- * the call that caused them; none may give the group an event.
+ * Receives the effects of a replication group. The group's owner thread calls it while the group
+ * handles an event, so no method may pass another event to the group.
  */
 public interface GroupPort {
 
@@ -21,7 +21,7 @@ public interface GroupPort {
     /** The entry is committed; called once for each LSN since the start, in order. */
     void committed(LogEntry entry);
 
-    /** Returns whether the store has room for more of the entries that a start has found. */
+    /** Returns whether the store can take more of the entries that were recovered at startup. */
     boolean storeKeepsUp();
 
     /**
@@ -30,41 +30,42 @@ public interface GroupPort {
      */
     void leadershipGained(Ballot ballot, long ballotStartLsn);
 
-    /**
-     * This replica leads no more; of what it proposed and has not seen committed, the outcome is
-     * unknown.
-     */
+    /** This replica no longer leads. The outcome of its uncommitted proposals is unknown. */
     void leadershipLost(Ballot ballot);
 
-    /** This replica leads, and other members than before are committed. */
+    /** This replica leads, and has committed a change of members. */
     void membersChanged();
 
     /**
-     * This replica is no member any more. All that it has may go but for these two, which it needs
-     * where it {@linkplain ReplicationGroup#join comes back}.
+     * This replica is no longer a member. Its state may be deleted, except for the two arguments,
+     * which it needs to {@linkplain ReplicationGroup#join join} again.
      *
-     * @param promised NONE where it had no vote yet
-     * @param lsn of the configuration without it
+     * @param promised NONE if it had no vote yet
+     * @param lsn the LSN of the configuration that excludes it
      */
     void removed(Ballot promised, long lsn);
 
-    /** This replica has a log from now on, and no items, whatever it had. */
+    /** This replica continues as a log replica. Any items that it had are invalid. */
     void logStarted();
 
-    /** A member whose node is heard does not answer: perhaps it is not there any more. */
+    /** A member does not answer although its node is reachable, so its replica may not exist. */
     void unanswered(NodeId member);
 
     /**
-     * The log is to be cut up to an LSN; what a member lacks of that may go into files.
+     * Announces a truncation up to an LSN, so that entries which a member lacks can be saved as a
+     * backlog.
      *
-     * @return up to where it is cut; for the rest this is called again with each tick
+     * @return the LSN up to which the log may be truncated now. Each tick asks again for the rest
      */
     long beforeTruncation(long toLsn);
 
-    /** Whether there are such files. */
+    /** Returns whether the node keeps truncated entries in files. */
     boolean hasBacklog();
 
-    /** A follower needs entries from them; to be answered by {@link BacklogSender#onRead}. */
+    /**
+     * Requests a read of the backlog for a follower. The result goes to {@link
+     * BacklogSender#onRead}.
+     */
     void backlogNeeded(NodeId follower);
 
     /**

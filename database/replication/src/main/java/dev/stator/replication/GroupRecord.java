@@ -12,12 +12,11 @@ public sealed interface GroupRecord {
     record Promised(Ballot ballot) implements GroupRecord {}
 
     /**
-     * The replica's log continues with these entries; whatever stood at or above the first one's
-     * LSN is void.
+     * Appends entries to the replica's log. They replace all entries from the first one's LSN on.
      */
     record Appended(List<LogEntry> entries) implements GroupRecord {}
 
-    /** All that the replica knows; earlier records are void. */
+    /** The replica's complete state, which supersedes all earlier records. */
     record Checkpoint(Ballot promised, long baseLsn, Ballot baseBallot, List<LogEntry> entries)
             implements GroupRecord {}
 }

@@ -7,22 +7,21 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * One leadership: from the moment when this replica, with the promises of a quorum and the best of
- * their logs, may propose in its ballot, until it learns of a higher one.
+ * The state of a leader in one ballot. It lasts from a won election until the replica steps down or
+ * learns of a higher ballot. The leader replicates entries, commits them, and changes the members.
  *
- * <p>It begins with an entry of its own ballot. Entries of earlier ballots are committed only
- * together with that entry: counting copies of an old entry proves nothing, since a log with a
+ * <p>It first appends an entry of its own ballot. Entries of earlier ballots are committed only
+ * together with that one. Counting the copies of an old entry proves nothing, because a log with a
  * higher last ballot may still replace it.
  *
  * <p>New entries collect until {@link #flush}, which writes them in one record and sends them in
- * one message to each follower; the leader's own fsync runs meanwhile, and it counts itself when
- * that is done.
+ * one message to each follower. The leader's own fsync runs meanwhile, and the leader counts
+ * towards the quorum only after it.
  */
 final class Leadership {
     /**
-     * A member that is asked in vain is given twice as long for each answer, up to 32 times: where
-     * thousands of groups ask, the answers may come later than the next questions, which would make
-     * them later still.
+     * The timeout doubles with each unanswered probe, up to a factor of 32. With thousands of
+     * groups, answers may take longer than the timeout, and more probes would delay them further.
      */
     private static final int BACKOFF_DOUBLINGS_MAX = 5;
 
@@ -35,7 +34,7 @@ final class Leadership {
     private final LogRetention retention;
     private final BacklogSender backlogs;
 
-    /** All other members, and those that are about to become some. */
+    /** The other members, including future ones. */
     private final SequencedMap<NodeId, Progress> followers = new TreeMap<>();
 
     private QuorumTracker quorums;
@@ -43,7 +42,7 @@ final class Leadership {
     private long removalSentNanos;
     private boolean isTransferring;
 
-    /** What was committed when the hand-over began. */
+    /** The commit position when the leadership transfer began. */
     private long transferLsn = Long.MAX_VALUE;
 
     private final long beganNanos;
@@ -55,7 +54,7 @@ final class Leadership {
     private long progressAtNanos;
 
     /**
-     * @param ballot in which this replica has won its campaign
+     * @param ballot the ballot in which this replica was elected
      */
     Leadership(Acceptor acceptor, Ballot ballot, GroupPort port, long nowNanos) {
         this.limits = acceptor.limits();
@@ -90,7 +89,7 @@ final class Leadership {
 
     // ---- Members
 
-    /** Counts by the configuration in force, and follows whom it names. */
+    /** Updates the followers to the configuration in force, and returns its quorums. */
     private QuorumTracker quorums() {
         Configuration configuration = acceptor.log().configuration();
         configuration.all().forEach(this::track);
@@ -99,7 +98,10 @@ final class Leadership {
         return new QuorumTracker(configuration, leases.self(), followers);
     }
 
-    /** A member to be is given what it is to have; a log replica does not ask for items. */
+    /**
+     * Starts to replicate to a future member. A log replica never asks for items, so the leader
+     * notes that a promoted one lacks them.
+     */
     private void trackFutureMember(Member wanted, Configuration present) {
         if (present.mayLead(wanted.node())) {
             return; // It has its items, or asks for them itself.
@@ -113,7 +115,10 @@ final class Leadership {
         }
     }
 
-    /** A storage member keeps its items while it may lead: the change may be given up. */
+    /**
+     * Tracks a member's progress. A storage member keeps its items while it may lead, because the
+     * change may be abandoned.
+     */
     private void track(Member member) {
         NodeId node = member.node();
         if (!node.equals(leases.self())) {
@@ -136,11 +141,10 @@ final class Leadership {
     }
 
     /**
-     * Makes these the members, step by step; to be called again until it is done. The new ones are
-     * given the log, or a snapshot, before they are members. Members of whom none could lead are
-     * refused.
+     * Advances a change to these members; the caller retries until it is done. New members receive
+     * the log or a snapshot before they get a vote. A list without a storage member is refused.
      *
-     * @return whether they are, and that is committed
+     * @return whether the change is committed
      */
     boolean changeMembers(List<Member> wanted, long nowNanos) {
         if (wanted.stream().noneMatch(member -> member.role() == Member.Role.STORAGE)) {
@@ -159,13 +163,16 @@ final class Leadership {
         return change.isDone(configuration()) && isConfigurationStable();
     }
 
-    /** Whether the configuration in force is committed, in this ballot, and no joint one. */
+    /** Returns whether the configuration in force is committed in this ballot, and is not joint. */
     private boolean isConfigurationStable() {
         return acceptor.committedLsn() >= Math.max(ballotStartLsn, configuration().lsn())
                 && !configuration().isJoint();
     }
 
-    /** Whether this leader may not lead any more, which is committed, or has handed over. */
+    /**
+     * Returns whether a committed configuration forbids this replica to lead, or a leadership
+     * transfer has no more entries to wait for.
+     */
     boolean mustStepDown() {
         return quorums.includesLeader()
                 ? isTransferring && acceptor.committedLsn() == acceptor.log().lastLsn()
@@ -173,9 +180,9 @@ final class Leadership {
     }
 
     /**
-     * Whether the first member is another one, has the items and the log, and has been there for a
-     * while; not soon after the last change of leader, which it may have asked for, nor while
-     * somebody is sent a snapshot, which would begin anew.
+     * Returns whether the preferred leader is a follower that is up to date and has been connected
+     * for a while. It is false soon after an election, because that member may have asked for the
+     * change. It is also false during a snapshot, which would have to restart.
      */
     boolean isPreferredLeaderReady(long nowNanos) {
         NodeId node = configuration().all().getFirst().node();
@@ -193,15 +200,17 @@ final class Leadership {
                 && follower.matchLsn >= acceptor.committedLsn();
     }
 
-    /** Another member is to lead as soon as nothing is under way. */
+    /**
+     * Refuses further proposals, so that another member can lead once all entries are committed.
+     */
     void transferLeadership() {
         isTransferring = true;
         transferLsn = Math.min(transferLsn, acceptor.committedLsn());
     }
 
     /**
-     * Who could lead next: followers with items that are heard, those that keep up before those
-     * that lag or whose links flicker, and last this replica itself.
+     * Returns the possible next leaders, the best first. Reachable followers with items that keep
+     * up come first, then those that lag or whose links flap, and last this replica.
      */
     List<NodeId> successors(List<NodeId> inTurn, long nowNanos) {
         long wantedLsn = Math.min(transferLsn, acceptor.committedLsn());
@@ -221,7 +230,7 @@ final class Leadership {
         return successors;
     }
 
-    /** Proposes the next configuration where the last one is committed. */
+    /** Proposes the next configuration once the last one is committed. */
     private void advanceChange(long nowNanos) {
         Configuration present = configuration();
         if (acceptor.committedLsn() < Math.max(ballotStartLsn, present.lsn())) {
@@ -257,15 +266,16 @@ final class Leadership {
         return MemberChange.hasNextLeader(configuration(), followers, selfMatchLsn, lsn);
     }
 
-    /** Former members forget their replicas once the last configuration is committed. */
+    /**
+     * Holds back the commit of a final configuration until a new member could lead, because removed
+     * members then drop their replicas.
+     */
     private boolean mayCommit() {
         Configuration present = configuration();
         return acceptor.committedLsn() >= present.lsn() || present.isJoint() || hasNextLeader();
     }
 
-    /**
-     * @return until it is to be done again
-     */
+    /** Notifies the reachable removed members, and returns the time until the next retry. */
     private long notifyRemovedMembers(long nowNanos) {
         long everyNanos = leases.timing().retransmitNanos();
         List<NodeId> reachable =
@@ -282,12 +292,12 @@ final class Leadership {
         return removalSentNanos + everyNanos - nowNanos;
     }
 
-    /** A node says that it has no replica, or none any more. */
+    /** Stops notifying a removed node, which has confirmed that it has no replica. */
     void onLeft(NodeId node) {
         change.removed().remove(node);
     }
 
-    /** Tells a node that is no member that it is none, where that is committed. */
+    /** Notifies a non-member of its removal, once the configuration is committed. */
     void notifyRemoved(NodeId node) {
         if (!followers.containsKey(node)
                 && !node.equals(leases.self())
@@ -298,15 +308,13 @@ final class Leadership {
 
     // ---- Proposals
 
-    /**
-     * @return the LSN, or zero where too much is under way
-     */
+    /** Appends a command. Returns its LSN, or zero if the leader takes no proposal now. */
     long propose(byte[] payload) {
         ReplicaLog log = acceptor.log();
         if (log.lastLsn() - acceptor.committedLsn() >= limits.uncommittedEntries()
                 || uncommittedBytes >= limits.uncommittedBytes()
                 || isTransferring
-                || !quorums.includesLeader() // Who is leaving leaves nothing open.
+                || !quorums.includesLeader() // A removed leader starts no new writes.
                 || !retention.mayGrow()) {
             return 0;
         }
@@ -322,12 +330,15 @@ final class Leadership {
         return entry.lsn();
     }
 
-    /** Writes and sends what was proposed since the last call, or else tells what is committed. */
+    /**
+     * Persists and sends the entries that were proposed since the last call, or else sends commit
+     * updates.
+     */
     void flush(long nowNanos) {
         if (acceptor.log().lastLsn() > persistedToLsn) {
             if (acceptor.committedLsn() == persistedToLsn) {
                 progressAtNanos =
-                        nowNanos; // Nothing was under way: the clock of progress starts now.
+                        nowNanos; // No entry was pending, so the stall timeout starts now.
             }
             persistProposed();
             acceptor.sendWhenDurable(leases.self(), acceptor.accepted(persistedToLsn));
@@ -339,8 +350,8 @@ final class Leadership {
     }
 
     /**
-     * Writes what was proposed since the last call. Also to be called at the end of the leadership:
-     * what stands in the log is promised to candidates and built upon, so it must reach the disk.
+     * Persists the entries that were proposed since the last call. It must also run when the
+     * leadership ends, because promises report the whole log and later entries build on it.
      */
     void persistProposed() {
         ReplicaLog log = acceptor.log();
@@ -359,7 +370,8 @@ final class Leadership {
                 backlogs.readNext(follower, nowNanos);
                 return;
             }
-            follower.rewindTo(log.baseLsn() + 1); // If it lacks what was cut it says so.
+            // A follower that lacks truncated entries answers Behind.
+            follower.rewindTo(log.baseLsn() + 1);
         }
         follower.backlog.end();
         if (follower.matchLsn >= log.baseLsn()) {
@@ -406,7 +418,7 @@ final class Leadership {
     void onAccepted(NodeId from, GroupMessage.Accepted accepted, long nowNanos) {
         Invariants.check(
                 accepted.lsn() <= acceptor.log().lastLsn(),
-                "nobody holds more of a leader's log than the leader",
+                "no member holds more of a leader's log than the leader",
                 accepted.lsn(),
                 acceptor.log().lastLsn());
         Progress follower = followers.get(from);
@@ -414,15 +426,16 @@ final class Leadership {
             selfMatchLsn = Math.max(selfMatchLsn, accepted.lsn());
         } else if (follower != null && !follower.isFromCurrentLog(accepted)) {
             if (follower.isRebuilt(accepted)) {
-                follower.needsSnapshot = false; // It grants something with its next answer.
+                follower.needsSnapshot = false; // Its next answer grants a lease.
                 follower.unansweredProbes = 0;
             }
             return;
-        } else if (follower != null) { // A node that is not a member has no voice.
+        } else if (follower != null) { // Answers of non-members are ignored.
             if (follower.showsProgress(accepted)) {
                 follower.unansweredProbes = 0;
             }
-            if (accepted.lsn() < follower.matchLsn) { // It speaks by itself, and may miss news.
+            // The report is unsolicited, so it may have missed a commit update.
+            if (accepted.lsn() < follower.matchLsn) {
                 follower.sentCommittedLsn =
                         Math.min(follower.sentCommittedLsn, accepted.committedLsn());
             }
@@ -440,14 +453,14 @@ final class Leadership {
         }
         advanceCommit(nowNanos);
         if (follower != null) {
-            sendEntries(follower, nowNanos); // What the window held back.
+            sendEntries(follower, nowNanos); // The window may have held entries back.
         }
     }
 
     /**
-     * A follower applies, and so shows to eventual reads, what it knows to be committed. Where no
-     * entry is under way that would tell it, it is told with the next flush and not with the next
-     * tick: whoever reads after a write was answered expects to find it.
+     * Sends the commit position to followers if no pending entry will carry it. Eventually
+     * consistent reads see only committed entries, and a client expects to read its acknowledged
+     * write. So the update does not wait for the next tick.
      */
     private void sendCommitUpdates(long nowNanos) {
         long committedLsn = acceptor.committedLsn();
@@ -465,7 +478,7 @@ final class Leadership {
         Progress follower = followers.get(from);
         boolean hasNoLog = behind.tryFromLsn() == GroupMessage.Behind.NO_LOG;
         if (follower == null || (!hasNoLog && behind.tryFromLsn() <= follower.matchLsn)) {
-            return; // An answer to a message that was overtaken.
+            return; // The answer is outdated.
         }
         boolean isTruncated = hasNoLog || behind.tryFromLsn() <= acceptor.log().baseLsn();
         if (isTruncated && !follower.storesItems) {
@@ -503,10 +516,10 @@ final class Leadership {
     }
 
     /**
-     * A log replica needs no items, only a place from where its log goes on: the earliest that
-     * there is, so that whoever lags finds there what it lacks.
+     * Sends a log replica the LSN at which its log starts. It is the earliest possible one, so that
+     * lagging members can fetch their missing entries there.
      *
-     * @param neededLsn up to where the member must know the log to be committed
+     * @param neededLsn the LSN that the member must know to be committed
      */
     private void startLog(Progress follower, long neededLsn) {
         ReplicaLog log = acceptor.log();
@@ -531,11 +544,13 @@ final class Leadership {
     }
 
     /**
-     * A member has lost its log, and perhaps promises to others that are still on their way. It is
-     * taken back once all others have confirmed, after the question, that they follow this leader:
-     * so none of them is a candidate that relies on such a promise. One that is awaited is elected
-     * by nobody who has the configuration, and need not confirm. What this leader has counted on
-     * may be lost with the log, so the member needs all that the leader has by then.
+     * Begins to readmit a member that has lost its log. Its forgotten promises may still be in
+     * flight. So all other voters must confirm this leader after the request, which shows that none
+     * is a candidate that relies on such a promise. An absent member need not confirm, because no
+     * holder of the configuration elects it.
+     *
+     * <p>The member may also have lost entries that it had acknowledged, so it must get the
+     * leader's whole log as of the confirmation.
      */
     void onLogLost(NodeId from, GroupMessage.LogLost lost, long nowNanos) {
         Progress member = followers.get(from);
@@ -569,14 +584,14 @@ final class Leadership {
         port.send(member.node, new GroupMessage.Readmission(ballot, request.incarnation(), lsn));
     }
 
-    /** Which LSN a snapshot for a follower must reach. */
+    /** Returns the lowest LSN that a snapshot for a follower must reach. */
     long snapshotNotBelow(NodeId to) {
         Progress follower = followers.get(to);
         if (follower == null) {
             return 0;
         }
         Progress.ReadmissionRequest request = follower.readmission();
-        // One that goes on with the log cuts it where it is told to.
+        // A follower without items still truncates its log as the leader directs.
         return Math.max(
                 request == null ? 0 : request.lsn(),
                 follower.lacksItems ? retention.truncateLsn() : 0);
@@ -643,8 +658,8 @@ final class Leadership {
     // ---- Time
 
     /**
-     * Whether a quorum could answer and yet nothing has been committed for too long. How the store
-     * fares is a matter of the whole node, which resigns for all groups at once.
+     * Returns whether pending entries have not been committed for too long. A stalled store is
+     * handled by the node, which resigns for all groups at once.
      */
     boolean stalled(long nowNanos) {
         boolean leavesUnstableQuorum =
@@ -657,9 +672,9 @@ final class Leadership {
     }
 
     /**
-     * Finds out what was lost, and tells followers what they should know.
+     * Truncates the log, advances a change of members, and probes followers for lost messages.
      *
-     * @return for how long there is nothing more to do, as {@link ReplicationGroup#onTick} says
+     * @return the idle time, as for {@link ReplicationGroup#onTick}
      */
     long onTick(long nowNanos) {
         retention.update(nowNanos);
@@ -676,8 +691,8 @@ final class Leadership {
 
     private long tickFollower(Progress follower, long nowNanos) {
         boolean upToDate = follower.matchLsn == acceptor.log().lastLsn();
-        // One that has withdrawn will not come back to this ballot. It is asked all the same: its
-        // refusal brings about a higher one, and had better not meet a write that is under way.
+        // A follower that has withdrawn its lease never returns to this ballot. It is probed
+        // anyway: its refusal causes an election, which should happen before the next write.
         boolean hasLease = follower.holdsLease(nowNanos);
         boolean isInformed =
                 follower.sentCommittedLsn == acceptor.committedLsn()
@@ -695,10 +710,11 @@ final class Leadership {
             return ReplicationGroup.IDLE;
         }
         if (follower.hasReconnected()) {
-            follower.unansweredProbes = 0; // It counts on being told soon what it has missed.
+            // A reconnected follower expects its missed entries soon.
+            follower.unansweredProbes = 0;
         }
-        // A member says by itself what it has flushed, and that it misses news of a commit; only
-        // if that was lost it has to be asked.
+        // A member reports its flushes and missed commit updates by itself. It needs a probe only
+        // if such a report was lost.
         long timeoutNanos =
                 (isInSync ? leases.timing().stallNanos() : leases.timing().retransmitNanos())
                         << Math.min(follower.unansweredProbes, BACKOFF_DOUBLINGS_MAX);
@@ -707,7 +723,7 @@ final class Leadership {
         }
         if (!leases.isReachable(follower.node, nowNanos)) {
             follower.unansweredProbes = 0;
-            return ReplicationGroup.IDLE; // Once it is heard again, it is asked.
+            return ReplicationGroup.IDLE; // It is probed once it is reachable again.
         }
         if (nowNanos - follower.lastSentNanos >= timeoutNanos) {
             probe(follower, nowNanos);
@@ -719,10 +735,10 @@ final class Leadership {
     }
 
     /**
-     * Few snapshots are sent at a time, and who was not among them has to come again. That costs no
-     * message, so it is done however patiently the member itself is asked.
+     * Requests the follower's snapshot again, because a node sends only a few at a time. This costs
+     * no message, so it has no backoff.
      *
-     * @return until the next time
+     * @return the time until the next retry
      */
     private long retrySnapshotOffer(Progress follower, long nowNanos) {
         long everyNanos = leases.timing().retransmitNanos();
@@ -739,12 +755,12 @@ final class Leadership {
     }
 
     /**
-     * Asks what the follower holds of what was sent, without sending it once more: that may still
-     * wait in a queue, which copies would make longer. Where something was lost it says so.
+     * Sends an empty Accept, to which the follower answers with its position or with a loss.
+     * Entries are not resent, because they may still wait in a queue that copies would lengthen.
      */
     private void probe(Progress follower, long nowNanos) {
         if (follower.backlog.awaitsRead()) {
-            follower.lastSentNanos = nowNanos; // It is the member who waits.
+            follower.lastSentNanos = nowNanos; // The member is waiting for the leader.
             return;
         }
         follower.backlog.end();
@@ -771,7 +787,7 @@ final class Leadership {
         }
     }
 
-    /** The follower has taken the snapshot, or will not. */
+    /** Records that the follower's snapshot has completed or failed. */
     void snapshotEnds(NodeId to) {
         Progress follower = followers.get(to);
         if (follower != null) {
@@ -787,7 +803,7 @@ final class Leadership {
         return retention.retainedLog();
     }
 
-    /** Cuts all of the log that may go, whoever lags. */
+    /** Truncates the log as far as is safe, even if members lag. */
     void forceTruncation(long nowNanos) {
         retention.forceTruncation(nowNanos);
     }
@@ -800,7 +816,10 @@ final class Leadership {
         return missing;
     }
 
-    /** The leadership ends: its messages hold up no other group's. */
+    /**
+     * Releases the messages in flight when the leadership ends, so that they do not fill other
+     * groups' windows.
+     */
     void forgetMessages() {
         followers.values().forEach(Progress::forgetMessages);
     }

@@ -9,28 +9,29 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The leases between one node and the others, for all groups of one shard together.
+ * The leases between one node and the others. All groups of a shard share them, so an idle group
+ * costs no message.
  *
- * <p><b>What a lease is.</b> An answer to a heartbeat is the answerer's word that, for as long as a
- * lease lasts on its own clock, no group that it <em>counts in</em> promises a ballot of anybody
- * else. A replica counts a group in from the {@code Accepted} on that says so, for one ballot; it
- * counts it out by withdrawing it, which every later answer says until the leader has seen it. A
- * leader holds the lease of a group while a quorum, itself included, has counted the group in and
- * has answered a heartbeat that was sent no longer than a lease ago. So an answer renews only
- * groups whose promise still stands, and an idle group costs no message.
+ * <p><b>Leases.</b> The answer to a heartbeat grants a lease. For its duration, on the granter's
+ * clock, no group that the lease <em>covers</em> promises another node's ballot. A follower adds a
+ * group to the lease by an {@code Accepted}, for one ballot. It removes the group by withdrawing it
+ * in every answer until the leader has seen one. A leader holds a group's lease while a quorum,
+ * itself included, covers the group and has answered a heartbeat that was sent at most one lease
+ * ago.
  *
- * <p><b>Why late messages do no harm.</b> A replica withdraws a group only after all it granted has
- * ended. An answer that was sent before the withdrawal and arrives after it speaks of a lease that
- * had ended by then; one sent after it names the group. An answer that cannot name all withdrawn
- * groups renews nothing. A new incarnation of either side starts with nothing counted in.
+ * <p><b>Late messages are harmless.</b> A replica withdraws a group only after its lease has
+ * expired. So an answer from before the withdrawal grants an expired lease, and a later answer
+ * names the group. An answer that cannot name all withdrawn groups renews nothing. A new
+ * incarnation of either node starts with no group covered.
  *
- * <p><b>A node that sends and does not receive</b> counts as not heard, like one that is cut off.
- * It is still answered, or two nodes that took each other for deaf would do so for ever.
+ * <p><b>A node that sends but does not receive</b> counts as unreachable. It still gets answers, or
+ * two nodes that assumed this of each other would never recover.
  *
- * <p><b>After a restart</b> a node does not remember what it granted: for one whole lease it
- * promises and counts in nothing ({@link #isInRestartWait}).
+ * <p><b>After a restart</b> a node has forgotten the leases that it granted. So for one lease
+ * duration its recovered replicas neither promise nor add their groups to a lease ({@link
+ * #isInRestartWait}).
  *
- * <p>Single owner: the shard's thread. Clocks of two machines are never compared.
+ * <p>The shard's thread owns this object. The clocks of two machines are never compared.
  */
 public final class Leases {
     private final NodeId self;
@@ -40,9 +41,8 @@ public final class Leases {
     private final SequencedMap<NodeId, PeerLink> links = new TreeMap<>();
 
     /**
-     * @param incarnation of this run of the node: above every earlier one, which the owner makes
-     *     durable before
-     * @param startedAtNanos the node has granted nothing since then
+     * @param incarnation higher than every earlier one of this node, and already durable
+     * @param startedAtNanos a time since which the node has granted no lease
      */
     public Leases(
             NodeId self,
@@ -58,8 +58,8 @@ public final class Leases {
     }
 
     /**
-     * The cluster has these nodes from now on. Another one is sent nothing once it is silent. The
-     * link to it stays: by that a message that is late is told from a new one.
+     * Sets the cluster's nodes. A removed node gets no more heartbeats once it is unreachable. Its
+     * link is kept, so that delayed messages are still recognized.
      */
     public void setNodes(Collection<NodeId> nodes) {
         for (NodeId node : nodes) {
@@ -83,7 +83,7 @@ public final class Leases {
         return nowNanos - restartWaitEndNanos < 0;
     }
 
-    /** Whether the given run of a node has been heard within a lease. */
+    /** Returns whether this incarnation of a node has made contact within one lease duration. */
     boolean isReachable(NodeId peer, long peerIncarnation, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null
@@ -91,15 +91,15 @@ public final class Leases {
                 && link.isUp(timing.leaseNanos(), nowNanos);
     }
 
-    /** Whether any run of a node has been heard within a lease. */
+    /** Returns whether any incarnation of a node has made contact within one lease duration. */
     public boolean isReachable(NodeId peer, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null && link.isUp(timing.leaseNanos(), nowNanos);
     }
 
     /**
-     * Whether so many of the members' nodes are heard that one of them can be elected. In its first
-     * lease a node has not heard of all that are there, and takes them to be.
+     * Returns whether a quorum of the members is reachable. For one lease duration after its start,
+     * a node assumes so.
      */
     boolean reachesQuorum(Configuration configuration, long nowNanos) {
         List<NodeId> reachable = new ArrayList<>();
@@ -111,13 +111,13 @@ public final class Leases {
         return configuration.isQuorum(reachable) || isInRestartWait(nowNanos);
     }
 
-    /** Returns whether the link to a node has lately broken and healed more than once. */
+    /** Returns whether the link to a node has recently broken and recovered more than once. */
     boolean isFlapping(NodeId peer, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null && link.isFlapping(nowNanos);
     }
 
-    /** Returns whether more than one link flickers, which suggests that this node is the cause. */
+    /** Returns whether more than one link flaps, which suggests that this node is the cause. */
     public boolean isFlapping(long nowNanos) {
         int flapping = 0;
         for (PeerLink link : links.values()) {
@@ -126,7 +126,7 @@ public final class Leases {
         return flapping > 1;
     }
 
-    /** Returns whether this node has a quorum without the members whose links flicker. */
+    /** Returns whether this node has a quorum without the members whose links flap. */
     public boolean hasStableQuorum(Configuration configuration, long nowNanos) {
         return configuration.isQuorum(
                 configuration.all().stream()
@@ -136,7 +136,7 @@ public final class Leases {
     }
 
     /**
-     * Returns whether a member is silent or its link flickers, while members with items form a
+     * Returns whether a member is unresponsive or its link flaps, while members with items form a
      * quorum without it. It may never catch up, so writers are not slowed for it.
      */
     public boolean isDispensable(NodeId peer, Configuration configuration, long nowNanos) {
@@ -154,29 +154,29 @@ public final class Leases {
     }
 
     /**
-     * Whether a grant of this node to the given run of another one is still running. Once a later
-     * run was heard, the earlier one relies on nothing any more.
+     * Returns whether this node's lease to an incarnation of another node is still valid. It ends
+     * as soon as a later incarnation makes contact.
      */
     boolean grants(NodeId peer, long peerIncarnation, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null && link.peerIncarnation() <= peerIncarnation && link.grants(nowNanos);
     }
 
-    /** The run of a node that was heard within a lease; zero where none was. */
+    /** Returns a node's incarnation, or zero if the node is unreachable. */
     public long reachableIncarnation(NodeId peer, long nowNanos) {
         return isReachable(peer, nowNanos) ? latestIncarnation(peer) : 0;
     }
 
-    /** The latest run of a node that was heard of; zero before the first word. */
+    /** Returns a node's latest known incarnation, or zero before its first message. */
     long latestIncarnation(NodeId peer) {
         PeerLink link = links.get(peer);
         return link == null ? 0 : link.peerIncarnation();
     }
 
     /**
-     * Whether messages have gone both ways between this node and the given run of another one, with
-     * no lease's break for twice as long. Who leads has sent again by then what was lost before,
-     * unless the link flickers: it may lose every attempt, and still keep the lease.
+     * Returns whether this node has held a lease from an incarnation of another node for two lease
+     * durations without a break. By then a leader has resent all lost messages. A flapping link
+     * does not count, because it can lose every retry and still keep the lease.
      */
     boolean isConnected(NodeId peer, long peerIncarnation, long nowNanos) {
         PeerLink link = links.get(peer);
@@ -187,21 +187,23 @@ public final class Leases {
     }
 
     /**
-     * Since when messages go both ways between this node and another one. Where that changes they
-     * did not for a while, though the other one may have been heard all the time: what was sent to
-     * it may be lost.
+     * Returns since when messages have gone in both directions to another node. If the value
+     * changes, messages to that node may have been lost, even if its own kept arriving.
      */
     public long connectedSinceNanos(NodeId peer) {
         PeerLink link = links.get(peer);
         return link == null ? 0 : link.leaseSinceNanos();
     }
 
-    /** What there is between this node and another one, which is known from now on. */
+    /** Returns the link to a node, and creates it if necessary. */
     PeerLink link(NodeId peer) {
         return links.computeIfAbsent(peer, node -> new PeerLink(node, incarnation));
     }
 
-    /** The group's promise to the leader no longer stands; its grant must have ended. */
+    /**
+     * Removes a group from the lease to its leader, because the promise no longer stands. The lease
+     * must have expired.
+     */
     void withdraw(NodeId leader, GroupId group, Ballot ballot) {
         PeerLink link = links.get(leader);
         if (link != null) {
@@ -209,13 +211,15 @@ public final class Leases {
         }
     }
 
-    /** This node leads the group no more, whoever took it for the leader. */
+    /**
+     * Notifies all other nodes, with the next heartbeats, that this node no longer leads the group.
+     */
     void stepDown(GroupId group, Ballot ballot) {
         GroupBallot steppedDown = new GroupBallot(group, ballot);
         links.values().forEach(link -> link.stepDown(steppedDown));
     }
 
-    /** How long it is until the next heartbeat is due, or a node that is heard counts as silent. */
+    /** Returns the time until the next heartbeat is due, or a node becomes unreachable. */
     public long idleNanos(long nowNanos) {
         long idleNanos = timing.heartbeatNanos();
         for (PeerLink link : links.values()) {
@@ -226,9 +230,7 @@ public final class Leases {
         return idleNanos;
     }
 
-    /**
-     * Returns whether a node that is heard answers late, so that more messages may cost a lease.
-     */
+    /** Returns whether a reachable node answers late, so that more messages may cost a lease. */
     public boolean isCongested(long nowNanos) {
         for (PeerLink link : links.values()) {
             if (link.answersLate() && link.isUp(timing.leaseNanos(), nowNanos)) {
@@ -248,7 +250,7 @@ public final class Leases {
         }
     }
 
-    /** What messages between nodes mean to groups. */
+    /** Receives the updates about single groups that heartbeats and their answers carry. */
     public interface GroupListener {
         /** The leader of the group has given up the ballot. */
         void steppedDown(GroupBallot group);
@@ -257,7 +259,7 @@ public final class Leases {
         void withdrawn(NodeId follower, GroupBallot group);
     }
 
-    /** Takes a message of another node; one of a node that is not known is ignored. */
+    /** Handles a message from another node. Unknown nodes are ignored. */
     public void onMessage(
             NodeId from,
             NodeMessage message,

@@ -1,21 +1,22 @@
 package dev.stator.replication;
 
 /**
- * How much replication sends and keeps at a time. None of it decides what is right, so that the
- * simulator can make it small: what a message or a log holds no more then happens all the time.
+ * Bounds what replication sends and retains. Correctness depends on none of the values, so the
+ * simulator shrinks them to reach the bounds often.
  *
- * @param messagesInFlight on their way to one follower at most; further entries wait and go
- *     together
- * @param messageBytes of entries in one message; a single larger entry goes alone
- * @param uncommittedEntries that are proposed and not committed; beyond it a proposal is turned
- *     away
- * @param uncommittedBytes of such entries, likewise
- * @param retainedBytes up to which a log is kept for members that lag; then they need a snapshot
- * @param catchUpBytes up to which a log is kept for a member that gets a snapshot, until it has
- *     caught up; beyond half of it writers are slowed down
- * @param allLogsBytes of the logs of all groups of a shard together; beyond it the longest are cut,
- *     whoever lags
- * @param snapshotChunkBytes of items in one message of a snapshot; the last one may exceed it
+ * @param messagesInFlight the most messages in flight to one follower; further entries wait and are
+ *     batched
+ * @param messageBytes the size of the entries in one message; a larger entry is sent alone
+ * @param uncommittedEntries the number of uncommitted entries at which proposals are refused
+ * @param uncommittedBytes the same bound in bytes
+ * @param retainedBytes the log size that is retained for lagging members; beyond it they need a
+ *     snapshot
+ * @param catchUpBytes the log size that is retained for a member that catches up from a snapshot;
+ *     beyond half of it writers are slowed down
+ * @param allLogsBytes the size of all logs of a shard; beyond it the longest are truncated, even if
+ *     members lag
+ * @param snapshotChunkBytes the size of the items in one snapshot message; the last item may exceed
+ *     it
  */
 public record Limits(
         int messagesInFlight,
@@ -47,24 +48,28 @@ public record Limits(
         }
     }
 
-    /** Of the entries of all groups that are on their way to one node. */
+    /** Returns the bound on the entries of all groups that are in flight to one node. */
     long windowBytes() {
         return 2 * uncommittedBytes;
     }
 
-    /** Of a message to a node whose window is full. */
+    /** Returns the size of a message to a node whose window is full. */
     int shortMessageBytes() {
         return Math.max(1, messageBytes / SHORT_PART);
     }
 
-    /** Of a shard's records that wait for the WAL; beyond it the shard takes no entries. */
+    /**
+     * Returns the bound on a shard's records that wait for the WAL. Beyond it the shard accepts no
+     * entries.
+     */
     public long unsyncedBytes() {
         return UNSYNCED_TIMES * uncommittedBytes;
     }
 
     /**
-     * The same, with an eighth of a heap at most for one log, and for all together; and with a 32nd
-     * for what waits for the WAL, which the uncommitted entries and the windows follow.
+     * Returns these limits, reduced to fit a heap. One log, and all logs together, get at most an
+     * eighth. Records that wait for the WAL get a 32nd, and the uncommitted entries and the windows
+     * shrink with them.
      */
     public Limits within(long heapBytes) {
         return new Limits(

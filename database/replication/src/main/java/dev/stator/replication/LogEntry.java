@@ -18,8 +18,8 @@ public record LogEntry(long lsn, Ballot ballot, Kind kind, byte[] payload) {
         /** A command of the state machine. */
         COMMAND,
         /**
-         * The first entry of a new leader's ballot; once it is committed the leader knows all that
-         * was. No payload.
+         * The first entry of a new leader's ballot, without a payload. Its commit also commits all
+         * earlier entries.
          */
         BALLOT_START,
         /** The members of the group from here on, as {@link Configuration#of} reads them. */

@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pages into which the logs of a shard pack their committed entries. A page is reused after a
- * cut, so it stays in the old generation, and young collections do not copy what it holds. Single
- * owner.
+ * The pages into which the logs of a shard copy their committed entries. A page is reused after a
+ * truncation, so it stays in the old generation, and young collections do not copy what it holds.
+ * Single owner.
  */
 public final class LogPages {
     /** Pages that no log has needed for this long are given back to the heap. */
@@ -21,7 +21,7 @@ public final class LogPages {
     private final long freePagesMax;
     private final ArrayDeque<byte[]> freePages = new ArrayDeque<>();
 
-    /** The fewest spares that there were since the last release. */
+    /** The lowest number of free pages since pages were last returned to the heap. */
     private int unused;
 
     private long releasedAtNanos;

@@ -4,28 +4,28 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much of its log a leader keeps, in memory and so on the disks of all members.
+ * Decides how far a leader truncates its log. The log takes memory, and disk space on all members.
  *
- * <p>What two storage replicas have flushed may go: then it can be lost with one more disk and
- * nothing is missing. One of them must be able to lead, since only a leader sends snapshots. An
- * absent member does not count: it could not take over. A member that lags holds it back until the
- * log is too large, or the node has no room for so many logs. Then the member is left behind, and
- * needs a snapshot.
+ * <p>An entry may be dropped once two storage replicas have flushed it, so it survives the loss of
+ * a disk. One of the two must be able to lead, because only a leader sends snapshots. An absent
+ * member does not count, because it cannot take over. A lagging member delays truncation until this
+ * log, or the sum of the node's logs, is too large. It then needs a snapshot.
  *
- * <p>While it gets one, and until it has caught up from there, the log above the snapshot stays: or
- * the next snapshot would be due when this one arrives. Nor is anything cut while this leader's is
- * the only store. Where such a log has half of its own bound, writers are slowed down: it grows by
- * a part of what is left, so it never gets there, and they never stand still. A member that the
- * group {@linkplain Leases#isDispensable can spare} slows nobody, and is left behind at the bound.
+ * <p>The log above a snapshot is retained until the member has caught up. Otherwise the next
+ * snapshot would be due when this one arrives. The log is also retained while the leader has the
+ * only store. Once such a log reaches half of its bound, writers are slowed down: it may grow by a
+ * fraction of the remaining space, so it never fills and writers never stop. A {@linkplain
+ * Leases#isDispensable dispensable} member slows no writer, and is no longer waited for at the
+ * bound.
  */
 final class LogRetention {
-    /** In which time a log would reach its bound if it went on growing as fast as it may. */
+    /** The allowed rate of growth would fill the remaining space in this time. */
     private static final long FULL_AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** What is not used for so long is lost. */
+    /** Unused budget accumulates for at most this time. */
     private static final long SAVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** For how long the log is kept for a snapshot that was broken off; that slows nobody down. */
+    /** The log is retained this long for an interrupted snapshot. That slows no writer. */
     private static final long RESUME_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private final Acceptor acceptor;
@@ -35,7 +35,10 @@ final class LogRetention {
     private long truncateLsn;
     private boolean isAnyCatchingUp;
 
-    /** Nobody else is there who has items: log replicas commit, and nobody may cut. */
+    /**
+     * Whether no other reachable member has items. Log replicas still commit entries, but none can
+     * be truncated.
+     */
     private boolean hasOnlyStore;
 
     /** Whether a snapshot is under way to a follower for which no writer is slowed. */
@@ -43,11 +46,11 @@ final class LogRetention {
 
     private long updatedAtNanos;
 
-    /** What the log may grow by; below zero after a large entry. */
+    /** The bytes by which the log may grow; negative after a large entry. */
     private double budgetBytes;
 
     /**
-     * @param followers all that the leader sends its log to, as they come and go
+     * @param followers a live view of the leader's followers
      */
     LogRetention(Acceptor acceptor, Collection<Progress> followers) {
         this.acceptor = acceptor;
@@ -57,7 +60,7 @@ final class LogRetention {
         this.truncateLsn = acceptor.log().baseLsn();
     }
 
-    /** Up to where all members may cut their logs. */
+    /** Returns the LSN up to which all members may truncate their logs. */
     long truncateLsn() {
         return truncateLsn;
     }
@@ -67,12 +70,14 @@ final class LogRetention {
         return retainedBytes() < limits.catchUpBytes() / 2 || budgetBytes > 0;
     }
 
-    /** Until it may grow by more; {@link ReplicationGroup#IDLE} where nobody waits for that. */
+    /**
+     * Returns the time until the budget should be refilled, or {@link ReplicationGroup#IDLE} if the
+     * log may grow.
+     */
     long idleNanos() {
         return mayGrow() ? ReplicationGroup.IDLE : leases.timing().heartbeatNanos();
     }
 
-    /** An entry was added. */
     void onAppended(int bytes) {
         budgetBytes -= bytes;
     }
@@ -99,19 +104,19 @@ final class LogRetention {
         return hasOnlyStore || isAnyCatchingUp ? acceptor.log().sizeBytes() : 0;
     }
 
-    /** Cuts what nobody needs, and what the log has no room for. */
+    /** Truncates the entries that no member needs, and those beyond the log's bound. */
     void update(long nowNanos) {
         refillBudget(nowNanos);
         truncate(true, nowNanos);
     }
 
-    /** Cuts all that may go, whoever lags. */
+    /** Truncates as far as is safe, even if members lag. */
     void forceTruncation(long nowNanos) {
         truncate(false, nowNanos);
     }
 
     /**
-     * @param hasCapacity whether the node has room for its logs
+     * @param hasCapacity whether the node's logs are within their common bound
      */
     private void truncate(boolean hasCapacity, long nowNanos) {
         boolean ignoresLagging =
@@ -155,7 +160,7 @@ final class LogRetention {
 
     private long flushedByTwo() {
         if (!acceptor.log().configuration().mayLead(leases.self())) {
-            return 0; // The next leader may hold no more than what is cut already.
+            return 0; // The next leader may hold only the entries that are truncated already.
         }
         long highest = acceptor.flushedLsn();
         long second = 0;

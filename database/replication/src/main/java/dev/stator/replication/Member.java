@@ -8,7 +8,10 @@ public record Member(NodeId node, Role role) {
         STORAGE,
         /** Votes and keeps the recent log, holds no items; never leads (ATC'22, section 5.1). */
         LOG,
-        /** Held the items, and is awaited: it has no vote, and is given what it misses. */
+        /**
+         * A storage member that is down and is expected back. It has no vote, but is sent the
+         * entries that it misses.
+         */
         ABSENT
     }
 

@@ -8,29 +8,29 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that a leader is asked to bring about.
+ * A leader's change of members, by joint consensus.
  *
  * <pre>
- * the new members are given what they need ──► joint configuration
- *        ──committed──► their configuration ──committed──► done
+ * the new members catch up ──► joint configuration
+ *        ──committed──► final configuration ──committed──► done
  * </pre>
  *
  * <p>A new member that has once lost its disk is admitted only when all voters have confirmed the
- * leader. So a voter that does not answer, and is to lose its vote anyway, loses it first.
+ * leader. So an unresponsive voter that is to lose its vote anyway loses it first.
  *
- * <p>Log replicas may be a majority without a storage member. So the leader proposes the joint
- * configuration only while one of the wanted storage members answers. It proposes the last
- * configuration, and commits it, only when one of them could be elected after a crash.
+ * <p>Log replicas can form a majority, but cannot lead. So the leader proposes the joint
+ * configuration only while one of the wanted storage members answers. It proposes and commits the
+ * final one only when one of them could be elected after a crash.
  *
- * <p>Who leads next ends a joint configuration that it finds, and knows nothing else of the change:
- * it has to be asked again.
+ * <p>A new leader completes a joint configuration that it finds in the log. It knows nothing else
+ * about the change, so the request must be retried.
  */
 final class MemberChange {
     private static final int VOTERS_MIN = 2;
 
     private List<Member> wanted;
 
-    /** Nodes that are no members any more, until they say that they have no replica. */
+    /** The removed members that have not yet confirmed that they have no replica. */
     private final Set<NodeId> removed = new TreeSet<>();
 
     MemberChange(Configuration present) {
@@ -51,7 +51,7 @@ final class MemberChange {
 
     /**
      * The payload of the joint configuration, once all new members have caught up and a storage
-     * member answers; else null. To be asked from time to time.
+     * member answers; else null. The leader polls this.
      */
     byte @Nullable [] next(
             Configuration present, Map<NodeId, Progress> followers, long lastLsn, long nowNanos) {
@@ -73,10 +73,11 @@ final class MemberChange {
     }
 
     /**
-     * Whether a member that is to become absent keeps its vote for now. An absent member cannot
-     * lead, so nobody might after the loss of the leader if another one lacks its items, as a
-     * silent one may. That is risked only while the member is silent and the change can be
-     * committed without it. Otherwise it would be committed just when the member is back.
+     * Returns whether a member that is to become absent keeps its vote for now. An absent member
+     * cannot lead. If another storage member lacks its items or is unresponsive, the group might
+     * then have no successor for its leader. That risk is taken only while the member is
+     * unresponsive and the change can commit without it. Otherwise the change would commit just
+     * when the member returns.
      */
     private boolean needsAbsentMember(
             Configuration present, Map<NodeId, Progress> followers, long nowNanos) {
@@ -101,12 +102,12 @@ final class MemberChange {
     }
 
     /**
-     * Whether somebody could lead once a change has ended: a storage member that has the items, has
-     * synced the configuration, and can adopt a longer log. The leader is no exception, since a
-     * crash takes the end of its log.
+     * Returns whether a storage member could lead after the change. It must have the items, have
+     * synced the configuration, and be able to adopt a longer log. This also applies to the leader,
+     * because a crash loses its unsynced entries.
      *
-     * @param selfMatchLsn up to where the leader has synced its log
-     * @param lsn of an entry of the leader's ballot that is not below the cut of the logs
+     * @param selfMatchLsn the leader's durable LSN
+     * @param lsn the LSN of an entry of the leader's ballot, at or above the truncation point
      */
     static boolean hasNextLeader(
             Configuration present, Map<NodeId, Progress> followers, long selfMatchLsn, long lsn) {
@@ -124,7 +125,10 @@ final class MemberChange {
         return false;
     }
 
-    /** Whether the leader has left the members, and all that may follow it await its snapshot. */
+    /**
+     * Returns whether the leader is no longer a storage member, and all possible successors wait
+     * for its snapshot.
+     */
     static boolean isLastWithItems(Configuration present, Map<NodeId, Progress> followers) {
         return present.all().stream()
                 .filter(member -> member.role() == Member.Role.STORAGE)
@@ -133,10 +137,11 @@ final class MemberChange {
     }
 
     /**
-     * The payload of a joint configuration that takes the vote from a silent member which keeps a
-     * new one from being admitted; else null. Two voters stay at least, all of which answer.
+     * Returns the payload of a joint configuration that takes the vote from an unresponsive member
+     * which blocks a new member's admission, or null. At least two voters remain, and all of them
+     * answer.
      *
-     * @param timeoutNanos for which the admission is waited for
+     * @param timeoutNanos how long the admission must have been blocked
      */
     byte @Nullable [] withoutUnresponsiveVoter(
             Configuration present,
@@ -170,13 +175,13 @@ final class MemberChange {
         } else if (gone.role() == Member.Role.LOG && !wants(gone.node())) {
             next.remove(gone);
         } else {
-            return null; // One that is drained keeps its vote while the items are copied.
+            return null; // A drained member keeps its vote while the items are copied.
         }
         return present.encodeJoint(next);
     }
 
     /**
-     * @param follower null of the leader itself
+     * @param follower null for the leader itself
      */
     private static boolean isUnresponsive(@Nullable Progress follower, long nowNanos) {
         return follower != null && !follower.holdsLease(nowNanos);
@@ -196,7 +201,7 @@ final class MemberChange {
         return wanted;
     }
 
-    /** Takes those away that are no members by this configuration, nor are to be some. */
+    /** Stops tracking the followers that are neither current nor future members. */
     void removeFormerMembers(Map<NodeId, Progress> followers, Configuration present) {
         for (Progress follower : List.copyOf(followers.values())) {
             if (!present.has(follower.node) && !wants(follower.node)) {

@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a node: 128 bits minted into its data directory, never its address. A directory
+ * The identity of a node: 128 bits stored in its data directory, never its address. A directory
  * that was lost comes back as another node, so that no replica can forget what it voted for and go
  * on voting.
  */
@@ -16,8 +16,8 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
     }
 
     /**
-     * Written out, since every message asks for it, and the method that the platform links for a
-     * record costs several times as much.
+     * Is hand-written, because every message calls it and a record's generated method is several
+     * times slower.
      */
     @Override
     public boolean equals(@Nullable Object other) {

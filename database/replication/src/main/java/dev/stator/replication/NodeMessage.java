@@ -3,12 +3,12 @@ package dev.stator.replication;
 import java.util.List;
 
 /**
- * What two nodes say to each other for all their groups together: heartbeats and the leases that
- * ride on them. An idle group adds nothing to them.
+ * A heartbeat or its answer, which carries the lease for all groups of two nodes. An idle group
+ * adds nothing to it.
  */
 public sealed interface NodeMessage {
 
-    /** A group and the ballot that is meant. */
+    /** Identifies one leadership of a group. */
     record GroupBallot(GroupId group, Ballot ballot) {}
 
     /**
@@ -24,13 +24,13 @@ public sealed interface NodeMessage {
             implements NodeMessage {}
 
     /**
-     * Renews the leases of the groups that the sender counts into its grant to the receiver.
+     * Renews the sender's lease to the receiver, for all groups that it covers.
      *
      * @param incarnation of the sender
      * @param leaderIncarnation of the node that sent the heartbeat
      * @param sequence of the heartbeat that is answered
      * @param number rises by one with each answer of the sender to this receiver
-     * @param renews whether leases are renewed: not where more was withdrawn than fits in one
+     * @param renews whether leases are renewed; false if the withdrawn groups do not fit in one
      *     answer
      * @param withdrawn groups whose promise to the receiver no longer stands; repeated until seen
      */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /**
  * Consecutive entries of one log, without an object for each. Their kinds and payloads form one
  * sequence of bytes that runs through {@link LogPages}. A reader gets a copy, so nothing refers to
- * a page after it is given back.
+ * a page after it is released.
  */
 final class PagedEntries {
     private static final List<LogEntry.Kind> KINDS = List.of(LogEntry.Kind.values());
@@ -23,7 +23,10 @@ final class PagedEntries {
     private long firstLsn;
     private int count;
 
-    /** Where each entry begins and the last one ends, in bytes from the start of the first page. */
+    /**
+     * The start of each entry and the end of the last one, in bytes from the start of the first
+     * page.
+     */
     private long[] offsets = new long[1];
 
     PagedEntries(LogPages source, long firstLsn) {
@@ -36,8 +39,7 @@ final class PagedEntries {
     }
 
     void add(LogEntry entry) {
-        Invariants.check(
-                entry.lsn() == lastLsn() + 1, "packed entries have no holes", entry, count);
+        Invariants.check(entry.lsn() == lastLsn() + 1, "paged entries have no holes", entry, count);
         if (count == 0 || !entry.ballot().equals(ballots.get(ballots.lastKey()))) {
             ballots.put(entry.lsn(), entry.ballot());
         }

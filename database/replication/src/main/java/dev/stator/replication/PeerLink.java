@@ -8,43 +8,56 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one node keeps of another one: when it was heard, the lease it has granted, and the lease
- * granted to it.
+ * The heartbeats between this node and one peer, and the leases in both directions. {@link Leases}
+ * describes the protocol.
+ *
+ * <p>The link also detects two partial failures. It is <em>one-way</em> if the peer's heartbeats
+ * arrive, but the answers do not reach the peer in time. It is <em>flapping</em> if it has recently
+ * lost messages or stalled twice.
  */
 final class PeerLink {
     /** Groups named in one heartbeat or answer at most; more wait for the next one. */
     static final int GROUPS_PER_MESSAGE_MAX = 256;
 
-    /** A run of a node answers fewer heartbeats than this power of two. */
+    /** An incarnation of a node answers fewer heartbeats than this power of two. */
     private static final int ANSWER_NUMBER_BITS = 40;
 
     /** Heartbeats whose sending time is remembered; an older answer renews nothing. */
     private static final int HEARTBEATS_REMEMBERED = 64;
 
-    /** A peer is deaf if it is heard and gets no answer in time for more heartbeats than this. */
+    /**
+     * The link is one-way if the peer keeps sending, but gets no timely answer for more heartbeats
+     * than this.
+     */
     static final int MISSED_MAX = 5;
 
-    /** With more answers under way, they arrive when the lease that they grant has ended. */
+    /** With more answers in flight, each arrives after the lease that it grants has expired. */
     private static final int ANSWERS_IN_FLIGHT_MAX = 3;
 
-    /** It stays so until its grant has ended and others are elected, even if its links flicker. */
+    /**
+     * A link stays one-way for this many heartbeats, even if it flaps. By then the peer's lease has
+     * expired and other leaders are elected.
+     */
     static final int ONE_WAY_HEARTBEATS_MIN = 10;
 
-    /** A link flickers while it has broken twice within this time. */
+    /** A link flaps while it has broken twice within this time. */
     static final long FLAP_NANOS = 10_000_000_000L;
 
-    /** An answer that so many later heartbeats have left before shows a stall of about a lease. */
+    /**
+     * An answer that arrives after this many later heartbeats were sent shows a stall of about one
+     * lease.
+     */
     static final int STALLED_HEARTBEATS = 5;
 
     final NodeId node;
 
-    /** Of the entries of all groups that were sent to the peer, and are not confirmed yet. */
+    /** The size of all groups' entries that the peer has not acknowledged yet. */
     long inFlightBytes;
 
-    /** The cluster has the node no more. */
+    /** Whether the peer was removed from the cluster. */
     private boolean isRemoved;
 
-    /** The latest incarnation heard of; zero before the first word. */
+    /** The peer's latest known incarnation, or zero before its first message. */
     private long peerIncarnation;
 
     private long lastContactNanos;
@@ -56,8 +69,8 @@ final class PeerLink {
     private long answeredSequence;
 
     /**
-     * Our heartbeats since the peer last got an answer in time, before each of which it was sent
-     * one. So neither a pause nor a cut of both directions counts.
+     * The heartbeats sent since the peer last got a timely answer. One counts only if the peer was
+     * answered since the previous one, so a pause or a failure of both directions adds nothing.
      */
     private long missed;
 
@@ -66,12 +79,15 @@ final class PeerLink {
     private boolean isAnsweredSinceHeartbeat;
     private long oneWayUntilSequence;
 
-    /** Whether the peer's present run has answered. What was sent before its start is no loss. */
+    /**
+     * Whether the peer's current incarnation has answered. Heartbeats from before its start do not
+     * count as lost.
+     */
     private boolean hasAnswered;
 
     private boolean wasStalled;
 
-    /** When answers last showed that the link had lost messages or had stalled, up to twice. */
+    /** How often answers have shown lost messages or a stall, counted up to two. */
     private int breaks;
 
     private long lastBreakNanos;
@@ -81,18 +97,18 @@ final class PeerLink {
     private long nextHeartbeatAtNanos = Long.MIN_VALUE;
 
     /**
-     * Until when the peer's grant to us holds, on our clock; meaningful only where {@link
+     * When the peer's lease to this node expires, on this node's clock. Valid only if {@link
      * #leaseHeld}.
      */
     private long leaseUntilNanos;
 
     private boolean leaseHeld;
 
-    /** When the answer came that began it; renewed before it ends it goes on. */
+    /** When the answer arrived that began the lease. A timely renewal does not change it. */
     private long leaseSinceNanos;
 
     /**
-     * Until when our grant to the peer binds us, on our clock; meaningful only where {@link
+     * When this node's lease to the peer expires, on this node's clock. Valid only if {@link
      * #granted}.
      */
     private long grantedUntilNanos;
@@ -100,18 +116,20 @@ final class PeerLink {
     private boolean granted;
 
     /**
-     * Groups that we led and lead no more, with the sequence that first told the peer; zero: not
-     * told yet.
+     * The groups that this node no longer leads, each with the first heartbeat that named it, or
+     * zero.
      */
     private final Map<GroupBallot, Long> steppedDown = new LinkedHashMap<>();
 
-    /** Groups whose promise to the peer no longer stands, likewise, by the number of the answer. */
+    /**
+     * The groups whose promise to the peer no longer stands, each with the first answer that named
+     * it, or zero.
+     */
     private final Map<GroupBallot, Long> withdrawn = new LinkedHashMap<>();
 
     /**
-     * @param incarnation of this node. Its answers are numbered from above those of every earlier
-     *     run: a late heartbeat that acknowledges answers of an earlier run acknowledges none of
-     *     this one.
+     * @param incarnation this node's. Its answers are numbered above those of all earlier
+     *     incarnations, so a delayed heartbeat cannot acknowledge them
      */
     PeerLink(NodeId node, long incarnation) {
         this.node = node;
@@ -123,7 +141,8 @@ final class PeerLink {
     }
 
     /**
-     * @return false where the message comes from an earlier run of the peer and is to be ignored
+     * Records a message from the peer. Returns false if it is from an earlier incarnation, and must
+     * be ignored.
      */
     boolean onContact(long incarnation, long nowNanos) {
         if (incarnation < peerIncarnation) {
@@ -132,12 +151,13 @@ final class PeerLink {
         if (incarnation > peerIncarnation) {
             peerIncarnation = incarnation;
             leaseHeld = false;
-            nextHeartbeatAtNanos = Long.MIN_VALUE; // A leader may need its grant.
+            nextHeartbeatAtNanos = Long.MIN_VALUE; // A leader may need the peer's lease at once.
             lastAnswerSeen = 0;
             missed = 0;
             oneWayUntilSequence = 0;
             hasAnswered = false;
-            // What was withdrawn stays: this very run may have led in it, its Accept came first.
+            // Withdrawn groups stay: this incarnation may have led them, if its Accept arrived
+            // first.
         }
         hasContact = true;
         lastContactNanos = nowNanos;
@@ -148,7 +168,9 @@ final class PeerLink {
         return hasContact && nowNanos - lastContactNanos < nanos;
     }
 
-    /** Returns whether the peer is heard, and is not deaf. */
+    /**
+     * Returns whether the peer has made contact within the timeout, and the link is not one-way.
+     */
     boolean isUp(long timeoutNanos, long nowNanos) {
         return hasContactWithin(timeoutNanos, nowNanos) && !isOneWay();
     }
@@ -166,7 +188,7 @@ final class PeerLink {
         return isFlapping(lastBreakNanos) && nowNanos - lastBreakNanos < FLAP_NANOS;
     }
 
-    /** Whether the cluster has the node, from now on. */
+    /** Sets whether the peer is in the cluster's list of nodes. */
     void setListed(boolean isListed) {
         isRemoved = !isListed;
         if (isRemoved) {
@@ -174,7 +196,7 @@ final class PeerLink {
         }
     }
 
-    /** Whether the cluster has the node no more, and it is silent: nothing is sent to it. */
+    /** Returns whether the peer is both removed and unreachable, so that nothing is sent to it. */
     boolean isRetired(long timeoutNanos, long nowNanos) {
         return isRemoved && !hasContactWithin(timeoutNanos, nowNanos);
     }
@@ -188,7 +210,7 @@ final class PeerLink {
         return nextHeartbeatAtNanos == Long.MIN_VALUE || nowNanos - nextHeartbeatAtNanos >= 0;
     }
 
-    /** Until the next heartbeat is due, or the peer was heard no more for so long. */
+    /** Returns the time until the next heartbeat is due, or the peer times out. */
     long idleNanos(long timeoutNanos, long nowNanos) {
         if (heartbeatDue(nowNanos)) {
             return 0;
@@ -200,9 +222,8 @@ final class PeerLink {
     }
 
     /**
-     * The next one is due where the clock shows a multiple of the interval, which is never later
-     * than an interval from now: nodes that share a clock then work at the same moments, and an
-     * idle process is woken once for all of them.
+     * Creates a heartbeat. The next one is due at the clock's next multiple of the interval. Nodes
+     * that share a clock therefore send together, and an idle process wakes once for all of them.
      */
     NodeMessage.Heartbeat heartbeat(long incarnation, long nowNanos, long everyNanos) {
         nextHeartbeatAtNanos = nowNanos + everyNanos - Math.floorMod(nowNanos, everyNanos);
@@ -216,7 +237,7 @@ final class PeerLink {
                 incarnation, sequence, lastAnswerSeen, nextToSend(steppedDown, sequence));
     }
 
-    /** Names up to the bound of groups, and notes when each was named first. */
+    /** Returns the groups that fit into one message, and records which message first named each. */
     private static List<GroupBallot> nextToSend(Map<GroupBallot, Long> groups, long sequence) {
         if (groups.isEmpty()) {
             return List.of();
@@ -256,10 +277,9 @@ final class PeerLink {
     }
 
     /**
-     * Answers a heartbeat of the peer. Where the answer names all that was withdrawn, the grant to
-     * the peer is renewed with it: from now on and until it ends, no group that counts into it may
-     * promise anybody else. A deaf peer gets no grant: it cannot use one, and would keep its groups
-     * from electing another leader.
+     * Answers a heartbeat. If the answer names all withdrawn groups, it renews the lease: until
+     * that expires, no covered group may promise another node's ballot. A peer on a one-way link
+     * gets no lease. It could not use it, and its groups could not elect another leader.
      */
     NodeMessage.HeartbeatAnswer answer(
             NodeMessage.Heartbeat heartbeat, long incarnation, long grantedUntil) {
@@ -285,7 +305,7 @@ final class PeerLink {
     }
 
     /**
-     * Takes the peer's answer to one of our heartbeats; what it withdraws has been acted on before.
+     * Handles the answer to a heartbeat. The caller must have processed its withdrawn groups first.
      */
     void onAnswer(NodeMessage.HeartbeatAnswer answer, long leaderLeaseNanos, long nowNanos) {
         long sequence = answer.sequence();
@@ -301,7 +321,7 @@ final class PeerLink {
             long sent = sentAtNanos[(int) (sequence % HEARTBEATS_REMEMBERED)];
             long until = sent + leaderLeaseNanos;
             if (!leaseHeld || nowNanos - leaseUntilNanos >= 0) {
-                leaseSinceNanos = nowNanos; // However old the heartbeat: answers may be held up.
+                leaseSinceNanos = nowNanos; // The arrival counts, because answers may be delayed.
             }
             if (!leaseHeld || until - leaseUntilNanos > 0) {
                 leaseHeld = true;
@@ -310,7 +330,7 @@ final class PeerLink {
         }
     }
 
-    /** A stall is measured in heartbeats that were sent, so a pause of this node is none. */
+    /** A stall is measured in heartbeats that were sent, so a pause of this node does not count. */
     private void countBreak(long sequence, long nowNanos) {
         boolean isStalled = nextSequence - 1 - sequence >= STALLED_HEARTBEATS;
         if (hasAnswered && (sequence > answeredSequence + 1 || (isStalled && !wasStalled))) {
@@ -332,7 +352,9 @@ final class PeerLink {
                 && (isPartial || steppedDown.size() > GROUPS_PER_MESSAGE_MAX);
     }
 
-    /** Whether this node holds the grant of the given run of the peer; zero is none. */
+    /**
+     * Returns whether this node holds a lease from this incarnation of the peer; false for zero.
+     */
     boolean holdsLease(long incarnation, long nowNanos) {
         return incarnation != 0
                 && peerIncarnation == incarnation
@@ -340,24 +362,27 @@ final class PeerLink {
                 && leaseUntilNanos - nowNanos > 0;
     }
 
-    /** The same, where the heartbeat that the peer has answered was sent after a time. */
+    /**
+     * Returns whether this incarnation has granted a lease for a heartbeat that was sent after a
+     * time.
+     */
     boolean hasGrantedSince(long sinceNanos, long incarnation, long leaderLeaseNanos) {
         return peerIncarnation == incarnation
                 && leaseHeld
                 && leaseUntilNanos - leaderLeaseNanos - sinceNanos > 0;
     }
 
-    /** Of a lease that is held. */
+    /** Returns whether the lease, which must be held, has lasted this long without a break. */
     boolean leaseUnbrokenFor(long nanos, long nowNanos) {
         return nowNanos - leaseSinceNanos >= nanos;
     }
 
-    /** When the present lease, or else the last one, began; another time after each break. */
+    /** Returns when the latest lease began. The value changes after each break. */
     long leaseSinceNanos() {
         return leaseSinceNanos;
     }
 
-    /** The same for one that began after this time. */
+    /** Returns whether the latest lease began after this time. */
     boolean leaseBeganAfter(long nanos) {
         return leaseSinceNanos - nanos > 0;
     }

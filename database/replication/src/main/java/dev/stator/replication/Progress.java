@@ -4,7 +4,23 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader knows of one other member. */
+/**
+ * A leader's view of one other member: its positions, its lease and the messages in flight to it.
+ *
+ * <p>Replication to the member is in one of these modes:
+ *
+ * <ul>
+ *   <li><b>Probing</b>: the point where the logs match is unknown, so one message is in flight at a
+ *       time.
+ *   <li><b>Pipelining</b>: several messages are in flight, within a window that the shard's groups
+ *       share for the member's node.
+ *   <li><b>Backlog</b>: the member's next entries are truncated, and are read from files.
+ *   <li><b>Snapshot</b>: the member gets no entries until it has installed a snapshot.
+ *   <li><b>Readmission</b>: the member has lost its log, and its acknowledgements do not count.
+ * </ul>
+ *
+ * <p>{@link #matchLsn} only rises, unless the member loses its log.
+ */
 final class Progress {
     private static final long NONE = -1;
 
@@ -18,25 +34,25 @@ final class Progress {
     /** The next LSN to send. */
     long nextLsn;
 
-    /** Up to where the member has the leader's log on disk. */
+    /** The LSN up to which the member has the leader's log on disk. */
     long matchLsn;
 
-    /** Up to where the member knows the log to be committed. */
+    /** The LSN up to which the member knows the log to be committed. */
     long committedLsn;
 
-    /** Up to where the member's store is on disk. */
+    /** The LSN that the member's store has flushed. */
     long flushedLsn;
 
     /** The highest LSN above which the member was told to start its log. */
     private long logStartLsn;
 
-    /** The run of the member that counts this group into its grant; zero where none does. */
+    /** The member's incarnation whose lease covers this group, or zero. */
     long leaseIncarnation;
 
     /**
-     * The latest run of the member that has withdrawn its grant for this ballot, or zero: that run
-     * has promised a higher one and will not come back. A later run may have forgotten the promise,
-     * if a crash kept it from the disk.
+     * The member's latest incarnation that has withdrawn its lease for this ballot, or zero. It has
+     * promised a higher ballot, and will not return. A later incarnation may, if a crash lost that
+     * promise.
      */
     long withdrawnIncarnation;
 
@@ -47,48 +63,48 @@ final class Progress {
     boolean probing;
 
     /**
-     * From where the log was sent again because the member refused something; or NONE. All that was
-     * on its way behind a lost message is refused in the same words.
+     * The LSN from which entries were resent after a rejection, or NONE. All messages that followed
+     * a lost one cause the same rejection.
      */
     private long resentFromLsn = NONE;
 
-    /** Nothing of the log helps the member, in memory or in files. */
+    /** Whether neither the log nor the backlog has the member's next entry. */
     boolean needsSnapshot;
 
-    /** The member takes the log, and has no items. */
+    /** Whether the member accepts entries, but has no items. */
     boolean lacksItems;
 
-    /** Whether the member's need of a snapshot was ever reported, and when it was last. */
+    /** Whether a snapshot for the member was ever requested from the port. */
     boolean snapshotOffered;
 
     long snapshotOfferedNanos;
 
-    /** The member's log was lost, and it is to be taken back; null where it has one. */
+    /** Null unless the member has lost its log and is being readmitted. */
     private @Nullable ReadmissionRequest readmission;
 
     /** A snapshot is being sent to the member. */
     boolean snapshotUnderWay;
 
-    /** What the last snapshot ends with, until the member has caught up from there; or NONE. */
+    /** The LSN of the last snapshot until the member has caught up from it; otherwise NONE. */
     private long snapshotLsn = NONE;
 
-    /** Where the last snapshot had come to, whole or not; or NONE. */
+    /** The LSN of the last snapshot, complete or not, or NONE. */
     private long resumeLsn = NONE;
 
-    /** When a snapshot was last seen under way; before that, when this leader first looked. */
+    /** When a snapshot was last seen under way; before that, when this leader first checked. */
     private long resumableSinceNanos;
 
     private boolean wasChecked;
 
     /**
-     * What a member that catches up had when that was last looked at, and since when. The LSN is
-     * NONE from the start of a snapshot to the next look, because the snapshot may end before that.
+     * The member's match LSN at the last check of its catch-up. It is NONE from the start of a
+     * snapshot until the next check, because the snapshot may end before that.
      */
     private long caughtUpLsn;
 
     private long caughtUpAtNanos;
 
-    /** Up to where the log was cut, as far as this leader did it. */
+    /** The LSN up to which this leader has truncated the log. */
     private long truncatedLsn;
 
     long sentCommittedLsn;
@@ -101,26 +117,26 @@ final class Progress {
 
     long lastSentNanos;
 
-    /** How often the member was asked since it last said something new. */
+    /** The number of probes since the member last reported progress. */
     int unansweredProbes;
 
     /**
-     * A member that comes back without its log.
+     * The request of a member that has lost its log.
      *
-     * @param incarnation of the member
-     * @param requestedNanos when it first asked
-     * @param lsn that its snapshot must reach; zero while nobody has confirmed this leader since
+     * @param requestedNanos when the request first arrived
+     * @param lsn the LSN that its snapshot must reach; zero until the other voters have confirmed
+     *     this leader
      */
     record ReadmissionRequest(long incarnation, long requestedNanos, long lsn) {}
 
     /**
-     * From here on a confirmation is of a member that knows itself to be one: only such a one
-     * brings a grant that counts. Another one may yet hear that it was removed, and forget what it
-     * granted.
+     * A lease counts only with an acknowledgement of this LSN or higher, which shows that the
+     * member knows of its membership. Before that, it may still act on an old removal and forget
+     * its lease.
      */
     long leaseFromLsn;
 
-    /** What a member to be is to have before it is one; zero before it was looked at. */
+    /** The LSN that a future member must reach to be added; zero before the first check. */
     private long goalLsn;
 
     Progress(NodeId node, PeerLink link, long nextLsn, long leaseFromLsn) {
@@ -131,22 +147,25 @@ final class Progress {
         this.probing = true;
     }
 
-    /** Whether the member counts this group into a grant that still runs. */
+    /** Returns whether the member has granted a valid lease that covers this group. */
     boolean holdsLease(long nowNanos) {
         return link.holdsLease(leaseIncarnation, nowNanos);
     }
 
-    /** Whether the member has items, and flushes what follows. */
+    /** Returns whether the member has its items, and applies new entries to them. */
     boolean hasStore() {
         return storesItems && !lacksItems && !needsSnapshot && readmission == null;
     }
 
-    /** Whether the log is all that the member needs, from where it is. */
+    /** Returns whether the member can catch up without a snapshot. */
     boolean needsOnlyLog() {
         return hasStore() && !snapshotUnderWay;
     }
 
-    /** The member is told to go on as a log replica, and gives up items that end below an LSN. */
+    /**
+     * Records that the member was sent a log start, and so discards a store that ends below the
+     * LSN.
+     */
     void startsLogAbove(long lsn) {
         rewindTo(lsn + 1);
         needsSnapshot = false;
@@ -155,23 +174,23 @@ final class Progress {
     }
 
     /**
-     * Returns the LSN of a flush that the member reports, or zero if it may give up these items.
-     * Its report may have crossed the start of its log.
+     * Returns a reported flushed LSN, or zero if the member may discard that store. The report may
+     * have crossed a log start.
      */
     long validFlushedLsn(long reportedLsn) {
         return reportedLsn < logStartLsn ? 0 : reportedLsn;
     }
 
     /**
-     * A report of no items cancels the earlier ones, since the member's Unfilled may be lost. Only
-     * the last report of a log replica counts, since it does not ask for items it loses.
+     * A report of no items cancels the earlier ones, since the member's StoreEmpty may be lost.
+     * Only the last report of a log replica counts, since it does not ask for items it loses.
      */
     void onFlushReport(long lsn) {
         long validLsn = validFlushedLsn(lsn);
         flushedLsn = storesItems && validLsn > 0 ? Math.max(flushedLsn, validLsn) : validLsn;
     }
 
-    /** Whether the member says more than it has said before. */
+    /** Returns whether the answer reports a higher position or another lease. */
     boolean showsProgress(GroupMessage.Accepted accepted) {
         return accepted.lsn() > matchLsn
                 || accepted.committedLsn() > committedLsn
@@ -180,23 +199,23 @@ final class Progress {
     }
 
     /**
-     * Whether what was sent last may have come before the member heard this node: then the member
-     * does not count on it, and takes nothing for news of the present.
+     * Returns whether the last message was sent before the current lease began. The member then
+     * does not treat it as evidence that it is up to date.
      */
     boolean needsFreshUpdate(long nowNanos) {
         return holdsLease(nowNanos) && link.leaseBeganAfter(lastSentNanos);
     }
 
-    /** Whether messages go both ways again, and the member was not asked since. */
+    /** Returns whether the link has recovered since the last message to the member. */
     boolean hasReconnected() {
         return link.leaseBeganAfter(lastSentNanos);
     }
 
     /**
-     * Whether a member to be has all that the log had when this was last asked. It never has
-     * everything while entries are added.
+     * Returns whether a future member has reached the log's end as of the previous call. It never
+     * reaches the current end while entries are added.
      *
-     * @param needsItems whether it is to have them, too
+     * @param needsItems whether it must also have flushed a store
      */
     boolean catchesUpWith(long lastLsn, boolean needsItems) {
         boolean caughtUp =
@@ -209,8 +228,8 @@ final class Progress {
     }
 
     /**
-     * From now on it is counted. What it may have granted before does not count: it was perhaps a
-     * replica that is no more, as this one was no member then.
+     * Starts to count the member in quorums. An earlier lease is ignored, because a replica that no
+     * longer exists may have granted it.
      */
     void becomesMember(long lsn) {
         leaseFromLsn = lsn;
@@ -222,7 +241,10 @@ final class Progress {
         return readmission;
     }
 
-    /** Nothing of what the member had counts any more, nor does what is still on its way. */
+    /**
+     * Resets the member's positions and lease. Its answers that are still in flight will be
+     * ignored.
+     */
     void loseLog(long incarnation, long nowNanos) {
         readmission = new ReadmissionRequest(incarnation, nowNanos, 0);
         matchLsn = 0;
@@ -233,7 +255,7 @@ final class Progress {
         snapshotLsn = NONE;
     }
 
-    /** Whether the member has asked to be taken back so long ago, and is not. */
+    /** Returns whether the member has waited this long for its readmission. */
     boolean awaitsAdmission(long forNanos, long nowNanos) {
         return readmission != null
                 && readmission.lsn() == 0
@@ -245,8 +267,8 @@ final class Progress {
     }
 
     /**
-     * Whether an answer is of the log that the member has now: one that was lost is back with the
-     * first grant of the run that asked.
+     * Returns whether an answer describes the member's current log. A readmission ends with the
+     * first lease from the incarnation that requested it, or a later one.
      */
     boolean isFromCurrentLog(GroupMessage.Accepted accepted) {
         if (readmission != null && accepted.leaseIncarnation() >= readmission.incarnation()) {
@@ -256,14 +278,14 @@ final class Progress {
     }
 
     /**
-     * Whether the member has confirmed, since then, that it follows this leader and nobody else.
+     * Returns whether the member has confirmed since this time that it follows only this leader.
      */
     boolean hasGrantedSince(long sinceNanos, long leaderLeaseNanos) {
         return leaseIncarnation != 0
                 && link.hasGrantedSince(sinceNanos, leaseIncarnation, leaderLeaseNanos);
     }
 
-    /** Whether the member, on its way back, says that it has the snapshot that it needed. */
+    /** Returns whether a readmitted member reports that it has the required snapshot. */
     boolean isRebuilt(GroupMessage.Accepted accepted) {
         return readmission != null && readmission.lsn() != 0 && accepted.lsn() >= readmission.lsn();
     }
@@ -276,8 +298,8 @@ final class Progress {
     }
 
     /**
-     * Whether the member gets a snapshot, or what has happened since: one that has taken nothing
-     * for a while does not.
+     * Returns whether the member is receiving a snapshot or the entries after it, and has made
+     * progress within the timeout.
      */
     boolean catchesUp(long timeoutNanos, long nowNanos) {
         if (snapshotUnderWay || matchLsn > caughtUpLsn) {
@@ -289,16 +311,19 @@ final class Progress {
                 && nowNanos - caughtUpAtNanos < timeoutNanos;
     }
 
-    /** Above which LSN the member needs the log; of no use to it is one that was cut past that. */
+    /**
+     * Returns the LSN above which the member needs the log, or {@code Long.MAX_VALUE} if the log is
+     * already truncated beyond it.
+     */
     long neededAboveLsn() {
-        // While it takes a snapshot the member has the log above that, and no items below.
+        // During a snapshot the member may hold later entries, but its store still needs them.
         long needed = snapshotUnderWay ? snapshotLsn : Math.max(snapshotLsn, matchLsn);
         return needed < truncatedLsn ? Long.MAX_VALUE : needed;
     }
 
     /**
-     * Above which LSN the log lets a snapshot go on that was broken off a while ago at most. Of one
-     * that an earlier leader has sent nothing is known, so all of the log may be needed.
+     * Returns the LSN above which the log is needed to resume a snapshot that was interrupted
+     * within the timeout. An earlier leader's snapshot is unknown, so it may need the whole log.
      */
     long resumedAboveLsn(long timeoutNanos, long nowNanos) {
         if (snapshotUnderWay || !wasChecked) {
@@ -310,7 +335,10 @@ final class Progress {
         return waits && needed >= truncatedLsn ? needed : Long.MAX_VALUE;
     }
 
-    /** Once it has all that the log would be cut to without it, the member is like any other. */
+    /**
+     * Ends the catch-up once the member has reached the LSN to which the log could otherwise be
+     * truncated.
+     */
     void endCatchUp(long lsn) {
         if (!snapshotUnderWay && matchLsn >= lsn) {
             snapshotLsn = NONE;
@@ -327,26 +355,31 @@ final class Progress {
         forgetMessages();
     }
 
-    /** The same for a refusal, of which more may come. */
+    /**
+     * Rewinds after a rejection, and remembers the LSN so that duplicate rejections are ignored.
+     */
     void resendFrom(long lsn) {
         rewindTo(lsn);
         resentFromLsn = lsn;
     }
 
-    /** Whether what a refusal asks for is on its way. */
+    /** Returns whether the entries that a rejection asks for are already in flight. */
     boolean isResentFrom(long lsn) {
         return resentFromLsn == lsn && !inFlight.isEmpty();
     }
 
-    /** The member is asked what it holds: a refusal from now on may be of what was sent again. */
+    /**
+     * Counts a probe. A rejection after it is no duplicate, because the resent entries may be lost
+     * too.
+     */
     void onProbe() {
         unansweredProbes++;
         resentFromLsn = NONE;
     }
 
     /**
-     * Whether another message with entries may leave. While the window to the member's node is
-     * full, a group has one short message on its way: so none waits for another one.
+     * Returns whether another message with entries may be sent. While the window to the member's
+     * node is full, each group may have one short message in flight, so that none starves.
      */
     boolean maySend(Limits limits) {
         return inFlight.size() < (probing || isWindowFull(limits) ? 1 : limits.messagesInFlight());
@@ -371,7 +404,7 @@ final class Progress {
         link.inFlightBytes += message.bytes();
     }
 
-    /** No answer is expected to what is on its way. */
+    /** Releases all messages in flight from the window, without waiting for answers. */
     void forgetMessages() {
         resentFromLsn = NONE;
         forgetMessagesUpTo(Long.MAX_VALUE);

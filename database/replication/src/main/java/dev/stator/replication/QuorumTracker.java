@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** The members of the configuration in force, as their leader counts them. */
+/** Computes for a leader which LSN a quorum has stored, and whether a quorum grants it a lease. */
 final class QuorumTracker {
     private final Configuration configuration;
 
@@ -19,7 +19,7 @@ final class QuorumTracker {
      * @param hasSelf whether the leader is one of them, with a vote
      * @param others without the leader
      */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record VoterSet(boolean hasSelf, Progress[] others) {
         static VoterSet of(List<Member> members, NodeId self, Map<NodeId, Progress> followers) {
             List<Member> voters = members.stream().filter(Member::votes).toList();
@@ -81,9 +81,9 @@ final class QuorumTracker {
     }
 
     /**
-     * Up to where a quorum has the leader's log on disk.
+     * Returns the LSN up to which a quorum has the leader's log on disk.
      *
-     * @param selfLsn up to where the leader has
+     * @param selfLsn the leader's own durable LSN
      */
     long quorumLsn(long selfLsn) {
         long lsn = voterSets[0].quorumLsn(selfLsn);

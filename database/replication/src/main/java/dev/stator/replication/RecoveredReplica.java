@@ -6,13 +6,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The durable state of a replica: replays its records. Single owner. */
+/** Rebuilds a replica's promise and log by replaying its WAL records. One thread owns it. */
 public final class RecoveredReplica {
     private Ballot promised = Ballot.NONE;
     private ReplicaLog log = new ReplicaLog(0, Ballot.NONE, List.of());
     private boolean hadLogReplica;
 
-    /** The ballots of what {@link #truncateToSize} has cut, each by the LSN from which it holds. */
+    /**
+     * The ballots of the entries that {@link #truncateToSize} has dropped, each by its first LSN.
+     */
     private final NavigableMap<Long, Ballot> truncatedBallots = new TreeMap<>();
 
     /** A replica that has never promised or accepted anything. */
@@ -49,7 +51,7 @@ public final class RecoveredReplica {
         }
     }
 
-    /** A later record may replace entries that were cut before it was read. */
+    /** A later record may replace entries that were truncated before it was read. */
     private void truncateFrom(long lsn) {
         var before = lsn > log.baseLsn() ? null : truncatedBallots.floorEntry(lsn - 1);
         if (before == null) {
@@ -60,7 +62,7 @@ public final class RecoveredReplica {
         }
     }
 
-    /** Cuts the oldest entries until so many bytes are left, or until one may not go. */
+    /** Drops the oldest entries until this many bytes are left, or until one must stay. */
     public void truncateToSize(long keptBytes, Predicate<LogEntry> mayDrop) {
         long lsn = log.baseLsn();
         Ballot ballot = log.baseBallot();
@@ -89,7 +91,7 @@ public final class RecoveredReplica {
         return a.isAbove(b) ? a : b;
     }
 
-    /** Up to where the log is cut; the store must have applied this much. */
+    /** Returns the LSN up to which the log is truncated. The store must have applied it. */
     public long baseLsn() {
         return log.baseLsn();
     }
@@ -98,7 +100,7 @@ public final class RecoveredReplica {
         return log.lastLsn();
     }
 
-    /** Whether an entry is the one at its LSN, or below all that is left of the log. */
+    /** Returns whether the log holds this entry, or is truncated at or beyond it. */
     public boolean reaches(long lsn, Ballot ballot) {
         return lsn <= log.baseLsn() || (lsn <= log.lastLsn() && log.ballotAt(lsn).equals(ballot));
     }

@@ -7,34 +7,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a group's log that a replica holds, in memory; what it says is on disk as well, or on
- * its way there. It begins above a base, below which everything is committed and in the stores, and
- * has no holes.
+ * The part of a group's log that a replica holds in memory. Its entries are also in the WAL, or on
+ * their way there. They are consecutive, and begin above a <em>base</em> LSN, up to which all
+ * entries are committed and in the stores.
  *
- * <p>An entry stays until the stores have flushed, which takes several young collections. So the
- * older committed entries are {@linkplain #moveToPages packed}, and only the rest are objects.
+ * <p>An entry stays until the stores have flushed it, which outlasts several young collections. So
+ * older committed entries are {@linkplain #moveToPages moved to pages}, and only the rest are
+ * objects.
  */
 final class ReplicaLog {
-    /** A log packs once its objects would fill so many pages: a short one would waste its pages. */
+    /** Entries move to pages once they would fill this many, so that a short log wastes none. */
     private static final int PAGES_AT_ONCE_MIN = 4;
 
     private long baseLsn;
     private Ballot baseBallot;
     private long sizeBytes;
 
-    /** The entries from the base on, or null if none is packed. */
+    /** The oldest entries, or null if none is in pages. */
     private @Nullable PagedEntries paged;
 
-    /** The entries above the packed ones. */
+    /** The entries above the paged ones. */
     private final ArrayList<LogEntry> entries = new ArrayList<>();
 
     /** The sum of their sizes. */
     private long unpagedBytes;
 
-    /** In force at the base. */
+    /** The configuration in force at the base. */
     private Configuration baseConfiguration = Configuration.first(List.of());
 
-    /** Those of the entries, in their order. */
+    /** The configurations in the entries, in log order. */
     private final ArrayDeque<Configuration> configurations = new ArrayDeque<>();
 
     ReplicaLog(long baseLsn, Ballot baseBallot, List<LogEntry> entries) {
@@ -43,7 +44,7 @@ final class ReplicaLog {
         entries.forEach(this::append);
     }
 
-    /** The last LSN that has been cut off; entries are held above it. */
+    /** Returns the last truncated LSN. The log holds the entries above it. */
     long baseLsn() {
         return baseLsn;
     }
@@ -68,12 +69,12 @@ final class ReplicaLog {
         return sizeBytes;
     }
 
-    /** What is in force for who holds this log. */
+    /** Returns the log's last configuration, committed or not. */
     Configuration configuration() {
         return configurations.isEmpty() ? baseConfiguration : configurations.getLast();
     }
 
-    /** What was in force at an entry that is held, or at the base. */
+    /** Returns the configuration in force at an entry that is held, or at the base. */
     Configuration configurationAt(long lsn) {
         Configuration found = baseConfiguration;
         for (Configuration each : configurations) {
@@ -82,7 +83,10 @@ final class ReplicaLog {
         return found;
     }
 
-    /** What was in force at the base, or at a later entry of this log. */
+    /**
+     * Sets the configuration in force at the base. One from a later entry of this log is allowed
+     * too.
+     */
     void setBaseConfiguration(Configuration configuration) {
         baseConfiguration = configuration;
     }
@@ -122,7 +126,10 @@ final class ReplicaLog {
         }
     }
 
-    /** Packs the entries up to an LSN, which are never truncated, if that is worth it. */
+    /**
+     * Moves the entries up to an LSN to pages, if there are enough. They can never be replaced
+     * afterwards.
+     */
     void moveToPages(long toLsn, LogPages pages) {
         if (unpagedBytes < (long) PAGES_AT_ONCE_MIN * pages.pageBytes() || toLsn <= pagedLsn()) {
             return;
@@ -140,7 +147,7 @@ final class ReplicaLog {
     void truncateFrom(long lsn) {
         Invariants.check(
                 lsn > pagedLsn(),
-                "a log is truncated only above its base and what is packed",
+                "a log is truncated only above its base and its paged entries",
                 lsn,
                 pagedLsn());
         while (lastLsn() >= lsn) {
@@ -171,7 +178,7 @@ final class ReplicaLog {
         }
     }
 
-    /** Returns the size of the packed entries up to an LSN, and removes them. */
+    /** Returns the size of the paged entries up to an LSN, and removes them. */
     private long truncatePaged(long lsn) {
         if (paged == null) {
             return 0;
@@ -185,7 +192,7 @@ final class ReplicaLog {
     }
 
     /**
-     * Forgets all entries: the log now begins above the given entry, whose effects came otherwise.
+     * Drops all entries, and continues above the given one, which did not arrive through this log.
      */
     void restartAt(long lsn, Ballot ballot) {
         truncatePaged(lastLsn());

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * lease (ATC'22, sections 3 and 6).
  *
  * <pre>
- *            no leader is heard, and it is this member's turn
- *  FOLLOWING ───────────────────────────────────────────────► CAMPAIGNING ──won──► LEADING
+ *            no leader is reachable, and it is this member's turn
+ *  FOLLOWING ───────────────────────────────────────────────► CANDIDATE ────won──► LEADING
  *      ▲                                                        │ lost                │ a higher ballot is seen,
  *      └────────────────────────────────────────────────────────┴─────────────────────┘ or it resigns
  * </pre>
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Agreement</b>: no two entries are committed at one LSN.
- *   <li><b>Prefix evaluation</b>: the log below an entry, at whoever holds it, is the log on which
- *       its proposer evaluated it. An acceptor takes an entry only on top of the entry that
- *       precedes it at the leader, and a new leader goes on from one acceptor's whole log.
+ *   <li><b>Prefix evaluation</b>: the log below an entry, at every replica, is the log on which its
+ *       proposer evaluated it. An acceptor takes an entry only on top of the entry that precedes it
+ *       at the leader, and a new leader goes on from one acceptor's whole log.
  *   <li><b>One lease holder</b>: while a leader relies on its lease, no higher ballot gathers a
  *       quorum of promises.
  *   <li><b>Durability</b>: what is committed is on the disks of a quorum.
@@ -42,14 +42,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicationGroup {
     /**
-     * Of {@link #onTick}: nothing will happen before the next message, or the next news of nodes.
+     * Returned by {@link #onTick} if no tick is needed until a message arrives or a node's
+     * reachability changes.
      */
     public static final long IDLE = Long.MAX_VALUE;
 
-    /** Of {@link #onTick}: the same, until a campaign may begin. */
+    /**
+     * Returned by {@link #onTick} if the replica only waits for permission to start an election.
+     */
     public static final long AWAITS_TURN = IDLE - 1;
 
-    /** The log that one checkpoint may hold. */
+    /** The largest log that one checkpoint may hold. */
     private static final long CHECKPOINT_BYTES_MAX = 24L << 20;
 
     private final GroupId id;
@@ -67,8 +70,8 @@ public final class ReplicationGroup {
      * What a replica starts from.
      *
      * @param members that the group began with, in the order that all members share
-     * @param recovered whether this replica existed before this run of the node, and so may have
-     *     granted a lease
+     * @param recovered whether this replica existed before this incarnation of the node, and so may
+     *     have granted a lease
      */
     public record Origin(
             GroupId id, List<Member> members, RecoveredReplica durable, boolean recovered) {}
@@ -83,22 +86,22 @@ public final class ReplicationGroup {
     }
 
     /**
-     * To be called once, before anything else, with what the store holds; zero and NONE where it
-     * holds nothing.
+     * Starts from the store's position, which is zero and NONE for an empty store. Call it once,
+     * before any other method.
      *
-     * @param configuration in force at the entry that was applied last
+     * @param configuration the one in force at the last applied entry
      */
     public void startFrom(long appliedLsn, Ballot appliedBallot, Configuration configuration) {
         acceptor.startFrom(appliedLsn, appliedBallot, configuration);
     }
 
     /**
-     * The replica comes to a group that is there already: it takes no part until it has a snapshot.
-     * To be called before anything else, in the place of {@link #startFrom}.
+     * Starts as a new member of an existing group, which takes no part until it has a snapshot.
+     * Call it first, instead of {@link #startFrom}.
      *
-     * @param promised by a replica that was here before; else NONE
-     * @param lsn of the configuration that removed that one; else zero. With a shorter log this
-     *     replica could help a member to lead that was removed as well
+     * @param promised the promise of this node's previous replica, or NONE
+     * @param lsn the LSN of the configuration that removed that replica, or zero. With a shorter
+     *     log, this replica could help to elect another removed member
      */
     public void join(Ballot promised, long lsn, long nowNanos) {
         retries.onLeaderContact(nowNanos);
@@ -106,9 +109,9 @@ public final class ReplicationGroup {
     }
 
     /**
-     * To be called once where this member has just come into being: a new group gets its leader
-     * without waiting for anybody's clock. The member whose turn it is asks the others at once;
-     * where they come into being after it, and so missed the question, they answer unasked.
+     * Lets a new group elect its leader without a timeout. Call it once, when the replica is
+     * created. The member whose turn it is sends its pre-vote at once. Members that are created
+     * later have missed it, so each sends an unsolicited answer.
      */
     public void begin(long nowNanos) {
         broadcast(new GroupMessage.PreVoteAnswer(acceptor.promised(), reachesLeader(nowNanos)));
@@ -123,23 +126,26 @@ public final class ReplicationGroup {
         }
     }
 
-    // ---- What others ask
+    // ---- Queries
 
     public GroupId id() {
         return id;
     }
 
-    /** The members, as far as this replica knows; with those that are about to come and go. */
+    /**
+     * Returns the members that this replica knows, including those of both sides of a joint
+     * configuration.
+     */
     public List<Member> members() {
         return configuration().all();
     }
 
-    /** What is in force here, committed or not. */
+    /** Returns this replica's latest configuration, committed or not. */
     public Configuration configuration() {
         return acceptor.log().configuration();
     }
 
-    /** The members at the base of the log: with that they belong to what a checkpoint holds. */
+    /** Returns the members at the base of the log, which are stored with a checkpoint. */
     public List<Member> baseMembers() {
         return acceptor.log().configurationAt(baseLsn()).all();
     }
@@ -184,17 +190,20 @@ public final class ReplicationGroup {
         return acceptor.log().entry(lsn);
     }
 
-    /** Of such an entry, or of the one below the first. */
+    /** Returns the ballot of an entry in the log, or of its base. */
     public Ballot ballotAt(long lsn) {
         return acceptor.log().ballotAt(lsn);
     }
 
-    /** Whether this replica leads, and nobody else can at this moment. */
+    /** Returns whether this replica leads, and no other can be elected now. */
     public boolean holdsLease(long nowNanos) {
         return leadership != null && leadership.holdsLease(nowNanos);
     }
 
-    /** Whether a leader, this replica included, is known and was heard within a lease. */
+    /**
+     * Returns whether this replica holds the lease, or has had contact with its leader within one
+     * lease duration.
+     */
     public boolean reachesLeader(long nowNanos) {
         return leadership != null
                 ? leadership.holdsLease(nowNanos)
@@ -202,9 +211,9 @@ public final class ReplicationGroup {
     }
 
     /**
-     * Whether this replica follows a leader with which messages have gone both ways for a while. A
-     * leader sends again what a member lacks only while it hears the member; so one that merely
-     * hears its leader, or has just been cut off, may miss everything.
+     * Returns whether this replica follows a leader, and messages have gone in both directions for
+     * a while. A leader resends entries only to reachable members. So a follower that only
+     * receives, or was just disconnected, may be arbitrarily stale.
      */
     public boolean isConnectedToLeader(long nowNanos) {
         return leadership == null && acceptor.isConnectedToLeader(nowNanos);
@@ -212,15 +221,18 @@ public final class ReplicationGroup {
 
     // ---- Proposals
 
-    /** Proposes a command; it leaves with the next {@link #flush}. Empty where it was not taken. */
+    /**
+     * Proposes a command, which the next {@link #flush} sends. Returns its LSN, or empty if it is
+     * refused.
+     */
     public OptionalLong propose(byte[] payload) {
         long lsn = leadership == null ? 0 : leadership.propose(payload);
         return lsn == 0 ? OptionalLong.empty() : OptionalLong.of(lsn);
     }
 
     /**
-     * Writes and sends what was proposed since the last call, and tells followers what is committed
-     * where nothing else does. To be called after proposals and after messages, once for many.
+     * Persists and sends new proposals, and sends commit updates that no entry carries. Call it
+     * once after each batch of proposals and messages.
      */
     public void flush(long nowNanos) {
         if (leadership != null) {
@@ -229,10 +241,10 @@ public final class ReplicationGroup {
     }
 
     /**
-     * Makes these the members of the group, where this replica leads; to be called again until it
-     * is done.
+     * Advances a change to these members, if this replica leads. The caller retries until it is
+     * done.
      *
-     * @return whether they are, and that is committed
+     * @return whether the change is committed
      */
     public boolean changeMembers(List<Member> wanted, long nowNanos) {
         boolean done = leadership != null && leadership.changeMembers(wanted, nowNanos);
@@ -240,12 +252,12 @@ public final class ReplicationGroup {
         return done;
     }
 
-    /** Whether this replica leads in place of the first member, which could do so as well. */
+    /** Returns whether this replica leads although the preferred leader could. */
     public boolean isPreferredLeaderReady(long nowNanos) {
         return leadership != null && leadership.isPreferredLeaderReady(nowNanos);
     }
 
-    /** Whether this replica leads, and hears another member that could. */
+    /** Whether this replica leads, and reaches another member that could. */
     public boolean hasSuccessor(long nowNanos) {
         return leadership != null
                 && leadership.successors(electionTimer.inTurn(members()), nowNanos).size() > 1;
@@ -284,7 +296,7 @@ public final class ReplicationGroup {
 
     // ---- The replica's own disk and store
 
-    /** The first so many records of this group are durable. */
+    /** Handles that this many of the group's WAL records are durable, counted from the first. */
     public void onPersisted(long records, long nowNanos) {
         acceptor.onPersisted(records);
         GroupMessage toSelf = acceptor.nextDurableToSelf();
@@ -295,7 +307,7 @@ public final class ReplicationGroup {
         checkLeadership();
     }
 
-    /** The store holds the effects up to this LSN on disk. Returns whether that is news. */
+    /** The store holds the effects up to this LSN on disk. Returns whether the LSN has advanced. */
     public boolean onFlushed(long lsn) {
         if (lsn <= acceptor.flushedLsn() || acceptor.storeLost()) {
             return false;
@@ -309,11 +321,9 @@ public final class ReplicationGroup {
     }
 
     /**
-     * Writes all that must outlast a crash once more, in one record, so that older ones of the WAL
-     * can go.
+     * Writes the replica's durable state as one record, so that the WAL can drop the older ones.
      *
-     * @return false, with nothing done, while the log is too large for that; it shrinks as stores
-     *     flush
+     * @return false, with nothing done, while the log is too large. It shrinks as stores flush
      */
     public boolean checkpoint() {
         if (acceptor.logLost()) {
@@ -331,7 +341,7 @@ public final class ReplicationGroup {
      * votes and takes entries, and never leads.
      */
     public void loseStore() {
-        Invariants.check(leadership == null, "a leader's store is whole");
+        Invariants.check(leadership == null, "a leader's store is intact");
         election = null;
         acceptor.loseStore();
         acceptor.reportStoreLost();
@@ -339,26 +349,26 @@ public final class ReplicationGroup {
     }
 
     /**
-     * The log of this replica is lost with all else: it takes no part until a leader has taken it
-     * back. To be called before anything else, in the place of {@link #startFrom}.
+     * Starts as a member that has lost its disk, which takes no part until a leader readmits it.
+     * Call it first, instead of {@link #startFrom}.
      */
     public void loseLog() {
         acceptor.loseLog();
     }
 
-    /** Whether a snapshot up to this entry makes this replica whole; else it needs another one. */
+    /** Returns whether a snapshot at this LSN is recent enough to rebuild the replica. */
     public boolean isRebuiltBy(long lsn) {
         return acceptor.isRebuiltBy(lsn);
     }
 
-    /** Which LSN a snapshot for a follower must reach to be of use. */
+    /** Returns the lowest LSN that a snapshot for a follower must reach. */
     public long snapshotNotBelow(NodeId follower) {
         return leadership == null ? 0 : leadership.snapshotNotBelow(follower);
     }
 
     /**
-     * A snapshot up to this entry is in the store, durably. The leader is told, which then goes on
-     * with the log.
+     * A snapshot up to this entry is in the store, durably. The replica notifies the leader, which
+     * continues with the log.
      *
      * @param configuration in force at that entry
      */
@@ -373,24 +383,24 @@ public final class ReplicationGroup {
         return leadership != null && leadership.needsSnapshot(follower);
     }
 
-    /**
-     * A snapshot up to an LSN is on its way to a follower: until that has caught up from there, the
-     * log above it stays.
-     */
+    /** Retains the log above a snapshot's LSN until the follower has caught up from it. */
     public void snapshotBegins(NodeId follower, long lsn) {
         if (leadership != null) {
             leadership.snapshotBegins(follower, lsn);
         }
     }
 
-    /** The follower has taken the snapshot, or will not. */
+    /** Records that the follower's snapshot has completed or failed. */
     public void snapshotEnds(NodeId follower) {
         if (leadership != null) {
             leadership.snapshotEnds(follower);
         }
     }
 
-    /** Above which LSN a member may lack entries: a follower guesses, for when it will lead. */
+    /**
+     * Returns the LSN above which a member may need entries. A follower estimates it, in case it
+     * becomes leader.
+     */
     public long neededAboveLsn(long nowNanos) {
         if (leadership != null) {
             return leadership.backlogs().neededAboveLsn();
@@ -398,7 +408,7 @@ public final class ReplicationGroup {
         return acceptor.hasUnreachableMember(nowNanos) ? 0 : Long.MAX_VALUE;
     }
 
-    /** Of the present leadership. */
+    /** Returns empty unless this replica leads. */
     public Optional<BacklogSender> backlogs() {
         return Optional.ofNullable(leadership).map(Leadership::backlogs);
     }
@@ -408,8 +418,8 @@ public final class ReplicationGroup {
     }
 
     /**
-     * Where this replica leads: cuts all of the log that may go, even if a member lacks it that
-     * does not get a snapshot yet.
+     * Truncates a leader's log as far as is safe. Lagging members are ignored unless they are
+     * catching up from a snapshot.
      */
     public void forceTruncation(long nowNanos) {
         if (leadership != null) {
@@ -496,19 +506,20 @@ public final class ReplicationGroup {
     }
 
     /**
-     * What holds after every event. A campaign or a leadership that outlives what it rests on lets
-     * two members lead, or one that has no items.
+     * Checks the invariants after every event. An election or a leadership that outlived its
+     * promise or its store would allow two leaders, or a leader without items.
      */
     private void checkLeadership() {
         if (leadership == null && election == null) {
             return;
         }
-        Invariants.check(leadership == null || election == null, "a leader does not campaign");
-        Invariants.check(!acceptor.storeLost(), "only a member with a store leads or campaigns");
+        Invariants.check(leadership == null || election == null, "a leader is no candidate");
+        Invariants.check(
+                !acceptor.storeLost(), "only a member with a store is leader or candidate");
         Ballot own = election != null ? election.ballot() : leadership().ballot();
         Invariants.check(
                 own.equals(Ballot.NONE) || own.equals(acceptor.promised()),
-                "who leads or asks for promises has promised exactly its own ballot",
+                "a leader or candidate has promised exactly its own ballot",
                 own,
                 acceptor.promised());
     }
@@ -526,9 +537,9 @@ public final class ReplicationGroup {
     }
 
     /**
-     * Somebody doubts the leader. Where this member follows one it tells it so once more: one that
-     * leads no more answers that, and its word for it may have been lost before. Where the leader
-     * that it follows is the one who asks, that one leads no more.
+     * Answers a pre-vote. A follower also acknowledges its leader again, so that a leader whose
+     * resignation was lost resends it. A pre-vote from the leader itself shows that it no longer
+     * leads.
      */
     private void onPreVote(NodeId from, long nowNanos) {
         boolean senderLed = acceptor.leaderBallot().owner().equals(from);
@@ -542,8 +553,8 @@ public final class ReplicationGroup {
     }
 
     /**
-     * Tells a node that has a replica, and may have been a member once, that it is none any more;
-     * if that is so. A replica without a store perhaps does not know the members.
+     * Notifies a node of its removal, if the committed configuration excludes it. A replica without
+     * a store sends nothing, because it may not know the members.
      */
     public void notifyRemoved(NodeId node) {
         Configuration own = configuration();
@@ -559,7 +570,8 @@ public final class ReplicationGroup {
     private void onPrepare(NodeId from, GroupMessage.Prepare prepare, long nowNanos) {
         Ballot ballot = prepare.ballot();
         if (ballot.equals(acceptor.promised()) && acceptor.leaderBallot().equals(Ballot.NONE)) {
-            acceptor.sendWhenDurable(from, acceptor.promiseMessage()); // A repeated question.
+            // The Prepare is a duplicate.
+            acceptor.sendWhenDurable(from, acceptor.promiseMessage());
             return;
         }
         boolean bound = acceptor.boundByLease(from, nowNanos) || holdsLease(nowNanos);
@@ -591,7 +603,7 @@ public final class ReplicationGroup {
             return;
         }
         if (electionTimer.isTransferred(accept.ballot())) {
-            return; // It was overtaken, and would end the campaign of a successor.
+            return; // The message is outdated, and would abort a successor's election.
         }
         Invariants.check(!leadsIn(accept.ballot()), "only its owner proposes in a ballot");
         endLeadership(nowNanos);
@@ -610,14 +622,14 @@ public final class ReplicationGroup {
         }
     }
 
-    /** A member follows a ballot of this replica in which it leads no more. */
+    /** Notifies a member that still follows a former ballot of this replica. */
     private void notifyResigned(NodeId member, Ballot ballot) {
         if (ballot.owner().equals(leases.self()) && !member.equals(leases.self())) {
             port.send(member, new GroupMessage.Resigned(ballot));
         }
     }
 
-    /** The leader of the ballot leads no more. */
+    /** Handles that the ballot's leader has stepped down. */
     public void onSteppedDown(Ballot ballot, long nowNanos) {
         if (acceptor.leaderBallot().equals(ballot) && leadership == null) {
             electionTimer.setLastLeader(ballot.owner());
@@ -637,7 +649,7 @@ public final class ReplicationGroup {
         }
     }
 
-    /** Whether nobody is known to have acted on it. */
+    /** Returns whether no member is known to have acted on the transfer yet. */
     private boolean isPending(GroupMessage.LeadershipTransfer transfer) {
         return transfer.ballot().equals(acceptor.promised())
                 && leadership == null
@@ -645,11 +657,11 @@ public final class ReplicationGroup {
     }
 
     /**
-     * To be called after a hand-over was taken that is for this member. The others hear of it from
-     * here too: else its question could overtake the leader's word, and be refused.
+     * Accepts or declines a received transfer that names this member first. It forwards the
+     * transfer, because its pre-vote could otherwise overtake the leader's message and be refused.
      *
-     * @param wantsToLead if not, the next successor's turn comes at once
-     * @return whether its campaign begins with the next {@link #onTick}
+     * @param wantsToLead if false, the next successor's turn comes at once
+     * @return whether its election starts with the next {@link #onTick}
      */
     public boolean takeOver(
             GroupMessage.LeadershipTransfer transfer, boolean wantsToLead, long nowNanos) {
@@ -673,7 +685,6 @@ public final class ReplicationGroup {
 
     // ---- Time and leadership
 
-    /** Whether this replica tries to become leader at this moment. */
     public boolean isCandidate() {
         return election != null;
     }
@@ -681,16 +692,14 @@ public final class ReplicationGroup {
     /**
      * Lets time pass.
      *
-     * @param mayStartElection whether a campaign may begin now; who has many groups bounds how many
-     *     campaign at once, or what they ask each other comes faster than it is answered
-     * @return for how many nanoseconds this replica may be left alone: zero while it has something
-     *     under way, and then it is to be called often (a tenth of a heartbeat); {@link #IDLE}
-     *     where time alone changes nothing, and {@link #AWAITS_TURN} where only a campaign is to
-     *     begin, which may not. A message ends that, and so does another node that is heard no
-     *     more, or again.
+     * @param mayStartElection whether an election may start now. A shard bounds its concurrent
+     *     elections, because their requests would otherwise arrive faster than they are answered
+     * @return the nanoseconds until the next tick is needed, {@link #IDLE} or {@link #AWAITS_TURN}.
+     *     Zero means that work is in progress, and asks for a tick every tenth of a heartbeat. A
+     *     message or a change of a node's reachability ends the wait
      */
     public long onTick(long nowNanos, boolean mayStartElection) {
-        acceptor.truncateTo(0); // What the port has held back.
+        acceptor.truncateTo(0); // Retries a truncation that the port has deferred.
         if (acceptor.isPaced()) {
             acceptor.deliver();
         }
@@ -718,7 +727,7 @@ public final class ReplicationGroup {
         if (acceptor.storeLost()) {
             electionTimer.cancel();
             if (!acceptor.logLost() && configuration().has(leases.self(), Member.Role.LOG)) {
-                return IDLE; // It is to have no items.
+                return IDLE; // A log replica needs no items.
             }
             return retries.reportStoreLost(nowNanos);
         }
@@ -790,7 +799,7 @@ public final class ReplicationGroup {
             endLeadership(nowNanos);
             for (NodeId follower : left.followers()) {
                 port.send(follower, new GroupMessage.LeadershipTransfer(left.ballot(), successors));
-                // For nodes of feature levels that do not know the former.
+                // Nodes at older feature levels only know this message.
 
                 port.send(follower, new GroupMessage.Resigned(left.ballot()));
             }

@@ -13,7 +13,7 @@ package dev.stator.replication;
  *     collide
  * @param retransmitNanos after which an unanswered message is sent again
  * @param stallNanos after which a leader that makes no progress gives up its leadership
- * @param eventualReadNanos how long after the last word of its leader a replica still answers
+ * @param eventualReadNanos how long after the last message from its leader a replica still answers
  *     eventually consistent reads
  * @param roundTripNanos the longest round trip between two zones; zero if they are near each other
  */

@@ -18,15 +18,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the log objects of a cluster into layers and manifests, one bounded step at a time. Calls
- * block, and one thread makes them.
+ * Compacts a cluster's log objects into sorted runs and publishes manifests, one bounded step at a
+ * time. Calls block, and one thread makes them.
  *
- * <p>For each claim it reads the epoch's latest manifest ({@link State#OPENING}). If that has a
- * known token, it goes on from it ({@link State#OPEN}); otherwise it rests ({@link State#FOREIGN}).
- * When another archivist publishes first, it forgets its draft and reads the latest manifest again.
+ * <p>An epoch is one history of the cluster in the object store. A copy of the cluster may use the
+ * same store, so the archiver first checks that the epoch is its own. It has three states:
+ *
+ * <ul>
+ *   <li>{@link State#OPENING}: it reads the epoch's latest manifest. Each new claim of auto-admin
+ *       begins here.
+ *   <li>{@link State#OPEN}: there is no manifest, or the latest has a fencing token of this
+ *       cluster. An {@link OpenEpoch} continues from it.
+ *   <li>{@link State#FOREIGN}: the token is unknown, or the manifest is damaged. The archiver
+ *       writes nothing until the next claim.
+ * </ul>
+ *
+ * <p>If another archiver publishes first, this one discards its draft and opens the epoch again.
  */
 public final class Archiver {
-    /** So many unfolded log objects of one node show that the folds do not keep up. */
+    /** Compaction is behind once one node has this many uncompacted log objects. */
     private static final int BEHIND_OBJECTS = 4;
 
     private final ObjectStore store;
@@ -90,12 +100,12 @@ public final class Archiver {
         return hasMore;
     }
 
-    /** Returns whether log objects pile up, so that the archivist must not yield to clients. */
+    /** Returns whether log objects pile up, so that the archiver must not yield to clients. */
     public boolean isBehind() {
         return open != null && open.uncompactedMax() >= BEHIND_OBJECTS;
     }
 
-    /** Returns what the archivist knows after its last step. */
+    /** Returns what the archiver knows after its last step. */
     public ArchiveStatus status() {
         if (open != null) {
             return open.status(claim);
@@ -107,9 +117,9 @@ public final class Archiver {
     }
 
     /**
-     * Goes on from the latest manifest that is sound. What only a damaged one of version 1 had
-     * shows as missing objects and holes. Where both objects of a later version are bad, the epoch
-     * is left as it is, so that they count when they are put back.
+     * Continues from the latest intact manifest. What only a damaged manifest of version 1
+     * contained shows up as missing objects and holes. If both copies of a later version are bad,
+     * the epoch is left unchanged, so that an operator can restore them.
      */
     private boolean open(long nowMicros) throws IOException {
         Manifests manifests = new Manifests(epoch);

@@ -6,19 +6,20 @@ import dev.stator.generator.Withers;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The sizes and times of an archivist.
+ * The sizes and periods of an archiver.
  *
- * @param memoryBytes what it holds of versions; one log object and the manifest come on top. The
- *     sizes of layers and parts follow from it
- * @param holeWaitMicros how long a hole may wait for another replica before a base is wanted
- * @param sizeBoundBytes what the layers may take, also during a merge; zero for no bound
- * @param checkPeriodMicros every object is read once in this time at least
- * @param mergePeriodMicros the time between merges of all layers, unless they are very large
- * @param graceMicros how long a replaced layer stays, so that readers need not begin again
- * @param slackMicros how much more is kept than a window shows, so that there is time to pin its
- *     earliest moment
+ * @param memoryBytes the heap for item versions; one log object and the manifest come on top. The
+ *     sizes of sorted runs and run files follow from it
+ * @param holeWaitMicros how long a hole may wait for another replica's upload before a full copy is
+ *     requested
+ * @param sizeBoundBytes the maximum size of all sorted runs, also during a merge; zero for no bound
+ * @param checkPeriodMicros every object is read at least once in this time
+ * @param mergePeriodMicros the time between merges of all sorted runs, unless they are very large
+ * @param graceMicros how long a replaced sorted run stays, so that readers need not begin again
+ * @param slackMicros how much history is kept beyond a recovery window, so that a restore has time
+ *     to pin the window's start
  * @param sectionGroups a manifest with more groups is large: it is stored in sections of up to
- *     twice so many, and followed by a pause
+ *     twice as many groups, and followed by a pause
  */
 @Withers
 public record ArchiverOptions(
@@ -37,7 +38,7 @@ public record ArchiverOptions(
     private static final int BUFFER_BYTES_MAX = 64 << 20;
     private static final long SECTION_PAUSE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 
-    /** By then every group has a new mark. */
+    /** The longest pause after a manifest. Every group gets a new watermark within this time. */
     private static final long PAUSE_MICROS_MAX = TimeUnit.SECONDS.toMicros(30);
 
     public ArchiverOptions {
@@ -63,7 +64,8 @@ public record ArchiverOptions(
     }
 
     /**
-     * Only the default archive has a bound, and a copy of the data directory has its own of that.
+     * Returns whether a copy of the cluster would use the same archive. Only the default archive
+     * has a size bound, and it is copied with the data directory.
      */
     boolean isShared() {
         return sizeBoundBytes == 0 || sizeBoundBytes == Long.MAX_VALUE;
@@ -71,7 +73,7 @@ public record ArchiverOptions(
 
     /** Returns for how long the changes after a manifest wait for the next one. */
     long pauseMicrosAfter(Manifest manifest) {
-        // A hold or a part takes about a quarter of a group's time.
+        // A hold or a run file takes about a quarter as long to store as a group.
         long rest =
                 manifest.sharing().holds().size()
                         + manifest.sortedRuns().stream()

@@ -15,12 +15,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Checks that the store has what new backups need, with one listing or one read in each step. All
- * backups that ask during a round share the next.
+ * Checks that the object store has the objects that new backups need, with one listing or one read
+ * in each step. All backups that are requested during a round share the next round.
  *
- * <p>A round lists the parts of the backups' tables and of the system group, and then reads the
- * latest manifest. It reads a part only if the listing does not show it with its size, or if nobody
- * has read it yet. What is wrong goes into the draft, where it keeps the pins from being whole.
+ * <p>A round lists the run files of the backups' tables and of the system group, and then reads the
+ * latest manifest. It reads a file only if the listing does not show it with its size, or if the
+ * file has never been read. Damage is recorded in the draft, so the affected pins do not count as
+ * restorable.
  */
 final class BackupCheck {
     private final Epoch epoch;
@@ -31,7 +32,10 @@ final class BackupCheck {
     private NewBackups round = NewBackups.NONE;
     private long served;
 
-    /** A layer that begins at a later manifest is written and read back within the round. */
+    /**
+     * The manifest's number at the start of the round. Later sorted runs are written and read back
+     * within the round, so they need no check.
+     */
     private long roundManifest;
 
     // The objects that the round is done with, and those that it must read. Neither is iterated.
@@ -50,7 +54,7 @@ final class BackupCheck {
         wanted = latest;
     }
 
-    /** Returns the demand of the last round that has ended. */
+    /** Returns the request that the last completed round has served. */
     long served() {
         return served;
     }
@@ -64,13 +68,13 @@ final class BackupCheck {
             round = wanted;
             roundManifest = draft.number();
         }
-        // Merges replace layers during a round, so each step asks the draft again.
+        // Merges replace sorted runs during a round, so each step asks the draft again.
         NavigableMap<String, NeededFile> remaining = remaining();
         if (!remaining.isEmpty()) {
             NeededFile first = remaining.firstEntry().getValue();
             if (unlisted.contains(remaining.firstKey())) {
                 check.check(first.sortedRun(), first.index());
-                // The check reads a part and its copy.
+                // The check reads a run file and its copy.
                 passed.addAll(List.of(remaining.firstKey(), remaining.firstKey() + Epoch.COPY));
             } else {
                 list(remaining);

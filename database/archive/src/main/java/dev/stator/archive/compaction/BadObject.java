@@ -8,9 +8,9 @@ import java.io.IOException;
 /** An object that is missing or altered. */
 record BadObject(String name, Kind kind, String detail) {
     /**
-     * Returns what an exception says about an object.
+     * Returns the bad object that an exception names.
      *
-     * @throws IOException the given one, if it says nothing: the store is away, or the key is wrong
+     * @throws IOException the given one, if it names none: the store is down, or the key is wrong
      */
     static BadObject of(IOException e) throws IOException {
         String detail = String.valueOf(e.getMessage());

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Records in a draft what checks find of parts. A damaged part stays in the manifest, and puts the
- * moments that may need it in {@link DamageGap}. Its layer is <i>quarantined</i> while a pin or a
- * window has such a moment: no merge reads it, so it is not deleted.
+ * Records damaged run files in a draft. A damaged file stays in the manifest, and a {@link
+ * DamageGap} hides the times that may need it. Its sorted run is <i>quarantined</i> while a pin or
+ * a recovery window includes such a time: no merge reads the run, so it is not deleted.
  */
 final class DamagedRunFiles {
     private DamagedRunFiles() {}
 
-    /** Gives a table of a part the doubts that follow from the part's new state. */
+    /** Updates a table's damage gaps after a check of one of its run files. */
     static void note(
             DraftTable table,
             SortedRun.Id sortedRun,
@@ -34,8 +34,8 @@ final class DamagedRunFiles {
                 .flatMap(keys -> keys.of(table.id()).stream())
                 .forEach(keys -> {
                     table.damageGaps().add(sortedRun, before, keys, table.toHistory());
-                    // These chains could begin a span with another floor from versions that the
-                    // part has.
+                    // These logs could begin a span with another floor from versions in the damaged
+                    // file.
                     breakLogs(
                             table,
                             log ->
@@ -47,13 +47,13 @@ final class DamagedRunFiles {
     }
 
     /**
-     * Asks for the bases after which new moments need no damaged part, and returns the layers that
-     * the table keeps quarantined.
+     * Requests full copies, so that later times need no damaged file. Returns the sorted runs that
+     * stay quarantined for this table.
      */
     static List<SortedRun.Id> review(DraftTable table, int level) {
         TableHistory before = table.toHistory();
         if (level < FeatureLevel.MANIFESTS_2) {
-            // The manifest cannot tell readers which keys to pass over, so a base does not help.
+            // The manifest cannot tell readers which keys to skip, so a full copy does not help.
             table.damageGaps().widen(before);
             return before.damageGaps().stream().map(DamageGap::sortedRun).toList();
         }
@@ -71,7 +71,8 @@ final class DamagedRunFiles {
     }
 
     /**
-     * Returns whether a doubt covers a moment that the table keeps, or that a mark may still add.
+     * Returns whether a gap covers a time that the table retains, or that a watermark may still
+     * add.
      */
     static boolean isNeeded(DamageGap gap, TableHistory table) {
         long keptMicros = Math.max(gap.fromMicros(), table.retention().horizonMicros());

@@ -18,11 +18,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Deletes objects that no manifest needs, a few in each step. What it is given waits until the
- * draft is published, so a deposed archivist deletes nothing that its successor needs. What does
- * not fit into its queues is left to the {@link GarbageCollector}.
+ * Deletes objects that no manifest needs, a few in each step. An added object waits until the draft
+ * is published, so a deposed archiver deletes nothing that its successor needs. Objects that do not
+ * fit into the queues are left to the {@link GarbageCollector}.
  *
- * <p>A log object also waits until all sections have its marks, see {@link PendingWatermarks}.
+ * <p>A log object also waits until all sections have its watermarks; see {@link PendingWatermarks}.
  */
 final class DeletionQueue {
     private static final int QUEUED_MAX = 10_000;
@@ -30,9 +30,7 @@ final class DeletionQueue {
 
     private record Prefix(String prefix, long dueMicros) {}
 
-    /**
-     * @param manifest has folded it
-     */
+    /** A log object, with the number of the manifest that has compacted it. */
     private record CompactedObject(String name, long manifest) {}
 
     private final Epoch epoch;
@@ -42,7 +40,7 @@ final class DeletionQueue {
             new PriorityQueue<>(
                     Comparator.comparingLong(Prefix::dueMicros).thenComparing(Prefix::prefix));
 
-    // What waits for the next manifest. These times count from its publication.
+    // These deletions wait for the next manifest. Their grace periods count from its publication.
     private final List<String> heldNames = new ArrayList<>();
     private final List<Prefix> heldPrefixes = new ArrayList<>();
 
@@ -50,7 +48,7 @@ final class DeletionQueue {
 
     private List<SortedRun> publishedSortedRuns = List.of();
 
-    /** What the names of the pieces of the kept manifests begin with. It is only searched. */
+    /** The name prefixes of the kept manifests' chunks. The set is never iterated. */
     private Set<String> keptChunks = Set.of();
 
     DeletionQueue(Epoch epoch, DraftManifest draft) {
@@ -58,7 +56,7 @@ final class DeletionQueue {
         this.draft = draft;
     }
 
-    /** Returns whether a page of a list would fit. */
+    /** Returns whether a page of a listing would fit into the queue. */
     boolean hasCapacity() {
         return nameCount() + ObjectStore.LIST_MAX <= QUEUED_MAX;
     }
@@ -89,7 +87,7 @@ final class DeletionQueue {
         addAll(epoch.prefixOf(sortedRun), graceMicros);
     }
 
-    /** Deletes the objects with a prefix in the order of their names, after a time of grace. */
+    /** Deletes the objects with a prefix in the order of their names, after a grace period. */
     void addAll(String prefix, long graceMicros) {
         if (prefixes.size() + heldPrefixes.size() < QUEUED_MAX) {
             heldPrefixes.add(new Prefix(prefix, graceMicros));
@@ -164,7 +162,7 @@ final class DeletionQueue {
         Invariants.check(
                 Stream.concat(publishedSortedRuns.stream(), draft.sortedRuns().stream())
                         .noneMatch(sortedRun -> name.startsWith(epoch.prefixOf(sortedRun.id()))),
-                "the manifest's layers stay",
+                "the manifest's sorted runs stay",
                 name,
                 draft.number());
         epoch.store().delete(name);

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The doubts of one table, as the archivist changes them. */
+/** The damage gaps of one table, as the archiver changes them. */
 final class DraftDamageGaps {
     private final List<DamageGap> all = new ArrayList<>();
 
@@ -23,7 +23,8 @@ final class DraftDamageGaps {
     }
 
     /**
-     * Puts keys of a part in doubt, for the spans that are not known to have begun after its layer.
+     * Adds a gap for lost keys of a run file. It covers the spans that are not known to have begun
+     * after the file's sorted run.
      */
     void add(SortedRun.Id sortedRun, SortedRun.RunFile file, KeyRange keys, TableHistory table) {
         List<Span> spans =
@@ -59,7 +60,7 @@ final class DraftDamageGaps {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Ends the doubts about a part, but for the keys that are still lost. */
+    /** Narrows the gaps of a run file to the keys that are still lost. */
     void narrow(SortedRun.Id sortedRun, int file, List<KeyRange> lost) {
         for (DamageGap gap :
                 take(each -> each.sortedRun().equals(sortedRun) && each.file() == file)) {
@@ -71,7 +72,8 @@ final class DraftDamageGaps {
     }
 
     /**
-     * A new base with the floor of an earlier one has the same items, and no entry lies between.
+     * Exempts a new full copy from the gaps that cover its floor. It has the same items as the
+     * earlier copy with that floor, and no entry lies between them.
      */
     void onFullCopy(Span fullCopy) {
         for (DamageGap gap : take(each -> each.covers(fullCopy))) {
@@ -84,7 +86,10 @@ final class DraftDamageGaps {
         }
     }
 
-    /** Lost versions may count before their timestamps from now on. */
+    /**
+     * Moves the gaps' starts back after a clock correction, which can make lost versions visible
+     * before their timestamps.
+     */
     void countFrom(Clocks clocks) {
         all.replaceAll(gap ->
                 new DamageGap(
@@ -102,19 +107,19 @@ final class DraftDamageGaps {
         return taken;
     }
 
-    /** Returns whether that changes one. */
+    /** Accepts the loss of all gaps, and returns whether any has changed. */
     boolean accept() {
         boolean changes = !all.stream().allMatch(DamageGap::isAccepted);
         all.replaceAll(DamageGap::accepted);
         return changes;
     }
 
-    /** Lets each doubt cover the spans that have begun since. */
+    /** Lets each gap cover the spans that have begun since. */
     void widen(TableHistory table) {
         all.replaceAll(gap -> gap.with(gap.range(), floorsOf(table.allSpans(), gap.range())));
     }
 
-    /** Forgets the floors that no span has, and the doubts that are left without one. */
+    /** Forgets the floors that no span has, and the gaps that are left without one. */
     void prune(TableHistory table) {
         List<Span> spans = table.allSpans();
         all.replaceAll(gap ->

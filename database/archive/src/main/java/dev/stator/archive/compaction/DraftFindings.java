@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The most recent findings of an epoch. Closed ones give way first, the last damage never. */
+/**
+ * The most recent findings of an epoch. Closed ones are evicted first, and the latest finding of
+ * damage never.
+ */
 final class DraftFindings {
     private final List<Finding> all;
 

@@ -18,28 +18,33 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link ArchivedLog} as the archivist changes it. It is in one of three states:
+ * Tracks which entries of one group's log the archive has, and which times they make restorable. It
+ * is the mutable form of an {@link ArchivedLog}.
+ *
+ * <p>Entries arrive from several replicas, in any order, and some may never arrive. Each goes into
+ * the sorted runs at once, even beyond a hole. The log is in one of three states:
  *
  * <ul>
- *   <li><i>New</i>: it has no span. It gets one from a base, from its parent at the split, or when
- *       it turns out to have the log from the first entry on.
- *   <li><i>Spanning</i>: marks prolong its span as far as the entries are consecutive. A base
- *       beyond a hole ends the span and begins another.
- *   <li><i>Broken</i>: versions were wrong or lost. Only a base above all of them gives it a span.
+ *   <li><i>New</i>: it has no {@link Span}. It gets one from a full copy, from its parent at a
+ *       split, or when it turns out to have all entries from the first.
+ *   <li><i>Spanning</i>: watermarks extend its span as far as the entries are consecutive. A full
+ *       copy beyond a hole ends the span and begins another.
+ *   <li><i>Broken</i>: versions were wrong or lost. Only a full copy above all of them begins a new
+ *       span.
  * </ul>
  *
- * Every entry goes into the layers once, whether or not it follows the one before. The chain only
- * notes which entries those are.
+ * <p>The invariant is that the sorted runs have every entry above the span's floor, up to {@link
+ * #reachedLsn}. The span ends at the closed timestamp of the last watermark at or below that LSN.
  */
 final class DraftLog {
     private static final int RANGES_MAX = 16;
     private static final int WATERMARKS_MAX = 8;
     private static final int FULL_COPIES_MAX = 3;
 
-    /** What is kept of a mark for its demand. */
+    /** The position and keys of a watermark that answers an upload request. */
     record RequestedWatermark(long lsn, KeyRange range, long uploadRequest) {}
 
-    /** A {@link ArchivedLog.Watermark} that an idle group's next mark changes in place. */
+    /** A mutable {@link ArchivedLog.Watermark}, which an idle group's next watermark updates. */
     private static final class MutableWatermark {
         final long lsn;
         long micros;
@@ -53,25 +58,25 @@ final class DraftLog {
     private final GroupId group;
     private final GroupClock clock = new GroupClock();
 
-    /** Its end is not kept up: see {@link #span}. */
+    /** The current span. Its end is not maintained here, but computed by {@link #span()}. */
     private @Nullable Span span;
 
     private long reachedLsn;
     private long exactFromLsn;
     private long floorMin;
 
-    /** The last LSN of each stretch beyond a hole, by its first. */
+    /** The ranges of consecutive entries beyond a hole: the last LSN of each, by its first. */
     private final NavigableMap<Long, Long> ahead = new TreeMap<>();
 
-    /** Both the LSNs and the settled times rise. */
+    /** The watermarks, in rising order of both LSN and closed timestamp. */
     private final List<MutableWatermark> watermarks = new ArrayList<>();
 
     private final NavigableMap<Long, ArchivedLog.Split> splits = new TreeMap<>();
     private final List<ArchivedLog.PartialFullCopy> fullCopies = new ArrayList<>();
 
     /**
-     * The marks with the latest demands: one that the chain has reached, and one that it may not
-     * have. No manifest has them, since each tenure makes new demands.
+     * The watermarks of the latest upload requests: one that the log has reached, and one that it
+     * may not have. No manifest stores them, since each term issues new requests.
      */
     private @Nullable RequestedWatermark requestReached;
 
@@ -139,7 +144,7 @@ final class DraftLog {
         return span == null && floorMin > 0;
     }
 
-    /** Returns the span up to the settled time. */
+    /** Returns the span up to the closed timestamp. */
     @Nullable Span span() {
         return span == null ? null : span.to(closedMicros(reachedLsn));
     }
@@ -149,7 +154,10 @@ final class DraftLog {
         return span == null ? KeyRange.ALL : span.range();
     }
 
-    /** Returns the time up to which no change lies above an LSN, or zero. */
+    /**
+     * Returns the closed timestamp at an LSN, or zero. All entries above the LSN have later
+     * timestamps.
+     */
     long closedMicros(long lsn) {
         long closedMicros = 0;
         for (MutableWatermark watermark : watermarks) {
@@ -160,9 +168,9 @@ final class DraftLog {
         return closedMicros;
     }
 
-    // ---- Entries, marks and splits
+    // ---- Entries, watermarks and splits
 
-    /** Notes an entry, and returns whether the layers still need it. */
+    /** Notes an entry, and returns whether the sorted runs still need it. */
     boolean addEntry(long lsn) {
         if (lsn <= reachedLsn) {
             return false;
@@ -179,7 +187,8 @@ final class DraftLog {
         long first = before != null && before.getValue() == lsn - 1 ? before.getKey() : lsn;
         ahead.put(first, last == null ? lsn : last);
         if (ahead.size() > RANGES_MAX) {
-            // The stretch becomes a hole. The highest must stay, since it tells what may be lost.
+            // The dropped range becomes a hole. The highest range must stay, since it bounds what
+            // may be lost.
             ahead.pollFirstEntry();
         }
         return true;
@@ -208,7 +217,7 @@ final class DraftLog {
                 other -> other.lsn >= watermark.lsn() && other.micros <= watermark.closedMicros());
         watermarks.add(new MutableWatermark(watermark));
         watermarks.sort(Comparator.comparingLong(each -> each.lsn));
-        // A child takes over the last mark before its split.
+        // A child takes over the last watermark before its split.
         long usedLsn = splits.isEmpty() ? reachedLsn : Math.min(reachedLsn, splits.firstKey() - 1);
         while (watermarks.size() > 1 && watermarks.get(1).lsn <= usedLsn) {
             watermarks.removeFirst();
@@ -230,7 +239,7 @@ final class DraftLog {
         }
     }
 
-    /** Returns the mark with the latest demand that the span has reached. */
+    /** Returns the watermark with the latest request that the span has reached. */
     Optional<RequestedWatermark> requested() {
         return Optional.ofNullable(requested)
                 .filter(watermark -> watermark.lsn() <= reachedLsn)
@@ -246,7 +255,10 @@ final class DraftLog {
         watermarks.clear();
     }
 
-    /** Returns the next split that the span has reached, and leaves the span the parent's keys. */
+    /**
+     * Removes and returns the next split that the span has reached, and narrows the span to the
+     * keys that the parent keeps.
+     */
     ArchivedLog.@Nullable Split takeReachedSplit() {
         if (span == null || splits.isEmpty() || splits.firstKey() > reachedLsn) {
             return null;
@@ -260,17 +272,17 @@ final class DraftLog {
 
     // ---- Spans
 
-    /** Returns whether the chain is new and has every entry from the first up to an LSN. */
+    /** Returns whether the archived log is new and has every entry from the first up to an LSN. */
     boolean isCompleteFromStart(long lsn) {
         return span == null && floorMin == 0 && lsn <= reachedLsn;
     }
 
-    /** Returns whether a span with this floor would be sound, if the chain has none. */
+    /** Returns whether a new span may have this floor. */
     boolean allows(long floor) {
         return floor >= floorMin;
     }
 
-    /** Begins a span that gives the partition at an LSN. */
+    /** Begins a span from the partition's state at an LSN. */
     void begin(Span begun, long lsn) {
         span = begun;
         reach(lsn);
@@ -283,7 +295,7 @@ final class DraftLog {
         }
     }
 
-    /** Takes back the chain's span, and refuses every base that is not above all its versions. */
+    /** Drops the span. From now on, only a full copy above all versions of the log is accepted. */
     void breakAbove(long lsn) {
         long highest = ahead.isEmpty() ? reachedLsn : ahead.lastEntry().getValue();
         floorMin = Math.max(floorMin, Rank.ofFullCopy(Math.max(lsn, highest)));
@@ -295,14 +307,17 @@ final class DraftLog {
         exactFromLsn = Math.max(exactFromLsn, lsn);
     }
 
-    // ---- Bases
+    // ---- Full copies
 
-    /** A base is of no use to a span that reaches it: it could only make a gap. */
+    /**
+     * Returns whether a full copy at an LSN is useful. If the span reaches that LSN, the copy could
+     * only cause a gap.
+     */
     private boolean needsFullCopyAt(long lsn) {
         return span == null ? allows(Rank.ofFullCopy(lsn)) : lsn > reachedLsn;
     }
 
-    /** Notes a page of a base, and returns whether the layers need it. */
+    /** Notes a page of a full copy, and returns whether the sorted runs need it. */
     boolean addPage(NodeId node, ArchiveRecord.FullCopyPage page) {
         int known = pagesOf(node, page.copyId(), page.lsn());
         if (page.page() != known || !needsFullCopyAt(page.lsn())) {
@@ -316,7 +331,7 @@ final class DraftLog {
         return true;
     }
 
-    /** Returns whether the base is whole and of use. */
+    /** Notes the end of a full copy, and returns whether the copy is complete and useful. */
     boolean addEnd(NodeId node, ArchiveRecord.FullCopyEnd end) {
         int known = pagesOf(node, end.copyId(), end.lsn());
         fullCopies.remove(new ArchivedLog.PartialFullCopy(node, end.copyId(), end.lsn(), known));
@@ -334,14 +349,14 @@ final class DraftLog {
         return 0;
     }
 
-    /** Forgets the partial bases that are of no use, so that merges drop their items. */
+    /** Forgets the partial full copies that are of no use, so that merges drop their items. */
     void dropUselessFullCopies() {
         fullCopies.removeIf(fullCopy -> !needsFullCopyAt(fullCopy.lsn()));
     }
 
     // ---- Holes
 
-    /** Returns whether the chain knows of entries that it cannot reach. */
+    /** Returns whether the archived log knows of entries that it cannot reach. */
     boolean hasHole() {
         return !ahead.isEmpty() || (!watermarks.isEmpty() && watermarks.getLast().lsn > reachedLsn);
     }
@@ -353,7 +368,7 @@ final class DraftLog {
         return isNew;
     }
 
-    /** Returns since when the chain has been found to wait at its LSN. */
+    /** Returns since when the log has been stuck at its LSN. */
     long waitsSince(long nowMicros) {
         if (waitsAtLsn != reachedLsn || waitsSinceMicros > nowMicros) {
             waitsAtLsn = reachedLsn;

@@ -32,9 +32,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The next manifest of an epoch, as the archivist's tasks change it. */
+/**
+ * The next manifest of an epoch, which the archiver's tasks change in memory. Readers see none of
+ * it before it is published.
+ *
+ * <p>A draft is in one of three states:
+ *
+ * <ul>
+ *   <li><i>Published</i>: it has no changes since the last {@link #finish}.
+ *   <li><i>Changed</i>: a task has changed it. It is finished or postponed before the next task
+ *       runs.
+ *   <li><i>Postponed</i>: its changes wait for the end of the pause that follows a large manifest.
+ * </ul>
+ *
+ * <p>A large manifest stores only some of its sections again. So each change of a table must be
+ * reported with {@link #changed(DraftTable)}.
+ */
 final class DraftManifest {
-    /** Nodes upload much more often, unless the store is away. */
+    /**
+     * A longer time between two manifests counts as an outage. Nodes upload much more often, unless
+     * the object store is down.
+     */
     private static final long OUTAGE_MICROS = TimeUnit.MINUTES.toMicros(5);
 
     private final ArchiverOptions options;
@@ -48,13 +66,13 @@ final class DraftManifest {
     private final LegacyClocks legacyClocks;
     private final DraftSections sections;
 
-    /** Has each table with a chain that is not whole, and each that has lately changed. */
+    /** The tables that have changed recently, or have an incomplete archived log. */
     private final Set<TableId> unexamined = new TreeSet<>();
 
-    /** Has each table with doubts. */
+    /** Includes each table that has damage gaps. */
     private final Set<TableId> damaged = new TreeSet<>();
 
-    /** See {@link DamagedRunFiles}. It is that of the last step. */
+    /** The sorted runs that no merge may read, as of the last step; see {@link DamagedRunFiles}. */
     private final Set<SortedRun.Id> quarantined = new HashSet<>();
 
     /** The number of the manifest that this one follows. */
@@ -68,7 +86,10 @@ final class DraftManifest {
     private boolean takesEveryTable;
     private boolean isFull;
 
-    /** A tenure publishes before it does anything else, which fences its predecessor. */
+    /**
+     * Initially true: a new archiver publishes before it does anything else, which fences its
+     * predecessor.
+     */
     private boolean isChanged = true;
 
     private boolean isPostponed;
@@ -80,7 +101,10 @@ final class DraftManifest {
     private Set<TableId> requestedTables = Set.of();
 
     /**
-     * @param number that of the latest manifest, which is above the given one's if it is damaged
+     * Begins the successor of a manifest.
+     *
+     * @param number the latest manifest's number, which is above the given manifest's if the latest
+     *     is damaged
      */
     DraftManifest(Manifest manifest, long number, long token, ArchiverOptions options) {
         this.options = options;
@@ -108,7 +132,7 @@ final class DraftManifest {
         return nowMicros;
     }
 
-    /** Returns the time by which things expire. No jump of the wall clock advances it. */
+    /** Returns the time by which data expires. No jump of the wall clock advances it. */
     long retentionMicros() {
         return Math.min(nowMicros, retention.micros());
     }
@@ -117,18 +141,25 @@ final class DraftManifest {
         return clocks;
     }
 
-    /** Returns whether no archivist follows this draft. */
+    /**
+     * Returns whether this is the draft of a {@link FinalCompaction}, which no archiver continues.
+     */
     boolean isLast() {
         return takesEveryTable;
     }
 
-    /** Returns the time from which something that ends now is kept, also if the clock is behind. */
+    /**
+     * Returns the time from which retention counts for something that ends now, even if the wall
+     * clock is behind.
+     */
     private long endMicros() {
         return Math.max(nowMicros, retention.micros());
     }
 
     /**
-     * @param passedMicros since the last tick, by the monotonic clock
+     * Advances the draft's clocks.
+     *
+     * @param passedMicros the time since the last tick, by the monotonic clock
      */
     void tick(long micros, long passedMicros) {
         nowMicros = micros;
@@ -140,7 +171,7 @@ final class DraftManifest {
         }
     }
 
-    /** Gives a new epoch the time of retention of the one before. Zero stands for none. */
+    /** Starts a new epoch's retention clock at the previous epoch's time. Zero stands for none. */
     void inheritRetention(long micros) {
         if (retention.micros() == 0) {
             retention.tick(micros, 0);
@@ -173,14 +204,17 @@ final class DraftManifest {
         isChanged = true;
     }
 
-    /** Whatever changes a table must say so, or a large manifest would keep its old state. */
+    /**
+     * Records that a table has changed. Without this call, a large manifest would keep the table's
+     * old state.
+     */
     void changed(DraftTable table) {
         isChanged = true;
         sections.changed(table.id());
         unexamined.add(table.id());
     }
 
-    /** Notes a mark that only prolongs a span; see {@link DraftSections}. */
+    /** Notes a watermark that only extends a span; see {@link DraftSections}. */
     void watermarkAdvanced(DraftTable table) {
         isChanged = true;
         if (requestedTables.contains(table.id())) {
@@ -194,12 +228,15 @@ final class DraftManifest {
         return sections;
     }
 
-    /** {@link WantedFullCopies} removes the tables that it finds whole. */
+    /**
+     * Returns the tables to examine for holes. {@link WantedFullCopies} removes those that it finds
+     * complete.
+     */
     Set<TableId> unexamined() {
         return unexamined;
     }
 
-    /** Returns all tables that may have a hole or a broken chain. */
+    /** Returns all tables that may have a hole or a broken archived log. */
     Stream<DraftTable> unexaminedTables() {
         return unexamined.stream().flatMap(id -> Stream.ofNullable(tables.get(id)));
     }
@@ -208,7 +245,7 @@ final class DraftManifest {
         return !isChanged && !isPostponed;
     }
 
-    /** Leaves the changes so far to a later manifest, and makes the draft fit for the next task. */
+    /** Leaves the changes so far to a later manifest, and prepares the draft for the next task. */
     void postpone() {
         if (isChanged
                 && (!quarantined.isEmpty() || sortedRuns.stream().anyMatch(SortedRun::isDamaged))) {
@@ -232,7 +269,7 @@ final class DraftManifest {
         return damaged.stream().flatMap(id -> Stream.ofNullable(tables.get(id))).toList();
     }
 
-    /** Returns the next manifest, and goes on as the draft of the one after it. */
+    /** Returns the next manifest, and continues as the draft of the one after it. */
     Manifest finish(List<CompactedUploads> compacted) {
         if (nowMicros - finishedMicros > OUTAGE_MICROS) {
             tables.values().forEach(table -> changedIf(table.postponeEnd(endMicros()), table));
@@ -284,7 +321,7 @@ final class DraftManifest {
         }
     }
 
-    /** Returns how much more than its own period is kept of a table. */
+    /** Returns how much history of a table is kept beyond its own recovery period. */
     private long slackMicros(DraftTable table) {
         return options.slackMicros()
                 + Math.max(0, holds.periodMicros(table.id()) - table.periodMicros());
@@ -292,7 +329,7 @@ final class DraftManifest {
 
     // ---- Tables
 
-    /** Returns the tables of which some layers may have versions. */
+    /** Returns the tables that may have versions in the given sorted runs. */
     Collection<DraftTable> tablesIn(List<SortedRun> inputs) {
         List<SortedRun.RunFile> files =
                 inputs.stream().flatMap(sortedRun -> sortedRun.files().stream()).toList();
@@ -305,7 +342,7 @@ final class DraftManifest {
                         .toList();
     }
 
-    /** Returns those of the tables of the manifest that was just finished. */
+    /** Returns how far each table of the manifest that was just finished is archived. */
     Map<TableId, TableProgress> progress(Manifest finished) {
         Map<TableId, TableProgress> progress = new HashMap<>();
         for (TableHistory table : finished.tables()) {
@@ -322,7 +359,7 @@ final class DraftManifest {
         return tables.values();
     }
 
-    /** Takes the records of tables that no assignment has named, because none will come. */
+    /** Accepts the records of all tables from now on, because no assignment will name them. */
     void takeEveryTable() {
         takesEveryTable = true;
     }
@@ -331,7 +368,7 @@ final class DraftManifest {
         return tables.get(id);
     }
 
-    /** Returns the table, unless its records are of no use. */
+    /** Returns the table, or null if its records are to be dropped. */
     @Nullable DraftTable table(TableId id) {
         if (takesEveryTable && !tables.containsKey(id)) {
             DraftTable added = new DraftTable(id, nowMicros);
@@ -384,7 +421,7 @@ final class DraftManifest {
         }
     }
 
-    /** Keeps a table as it is assigned, or ends it. */
+    /** Applies a table's assigned retention, or ends its archiving if it is no longer assigned. */
     private @Nullable DraftTable apply(TableId id, ArchiveAssignment.@Nullable Table assigned) {
         DraftTable table = tables.get(id);
         if (assigned != null) {
@@ -404,7 +441,10 @@ final class DraftManifest {
         return table;
     }
 
-    /** The replicas may all be wrong, so the span's moments stay restorable. */
+    /**
+     * Ends a span that the scrub has found to differ from the replicas. The replicas may all be
+     * wrong, so the span's times stay restorable.
+     */
     private void contradict(DraftTable table, DraftLog log, long lsn) {
         Span span = log.span();
         if (span != null && span.floor() < Rank.ofFullCopy(lsn)) {
@@ -420,13 +460,13 @@ final class DraftManifest {
         }
     }
 
-    // ---- Layers
+    // ---- Sorted runs
 
     List<SortedRun> sortedRuns() {
         return sortedRuns;
     }
 
-    /** Returns the layers that are not quarantined. */
+    /** Returns the sorted runs that are not quarantined. */
     List<SortedRun> mergeable() {
         return sortedRuns.stream()
                 .filter(sortedRun -> !quarantined.contains(sortedRun.id()))
@@ -434,13 +474,17 @@ final class DraftManifest {
     }
 
     /**
-     * Leaves quarantined layers out, so that damage does not make the bound of size end windows.
+     * Returns the size of the sorted runs. Quarantined ones do not count, so that damage does not
+     * make the size bound end recovery windows.
      */
     long sizeBytes() {
         return mergeable().stream().mapToLong(SortedRun::sizeBytes).sum();
     }
 
-    /** The token keeps apart the layers of archivists that go on from one manifest. */
+    /**
+     * Returns a new id. It includes the fencing token, so archivers that continue from the same
+     * manifest use different ids.
+     */
     SortedRun.Id newSortedRunId() {
         SortedRun.Id id = new SortedRun.Id(number, token + sortedRunsBegun++);
         return level >= FeatureLevel.READ_BACK_RUNS ? id.readBack() : id;
@@ -453,7 +497,7 @@ final class DraftManifest {
                 .orElse(null);
     }
 
-    /** Adds a layer, or puts it in the place of the one with its id. */
+    /** Adds a sorted run, or replaces the one with its id. */
     void put(SortedRun sortedRun) {
         remove(sortedRun.id());
         if (!sortedRun.files().isEmpty()) {
@@ -466,7 +510,7 @@ final class DraftManifest {
         isChanged = true;
     }
 
-    /** Returns whether pins keep the layers above the size that their bound allows. */
+    /** Returns whether pins keep the sorted runs above the size that their bound allows. */
     boolean isFull() {
         return isFull;
     }
@@ -490,7 +534,7 @@ final class DraftManifest {
         fullMergeMicros = beganMicros;
     }
 
-    /** Notes what a check of the part at an index has found. */
+    /** Notes what a check of the run file at an index has found. */
     void checked(SortedRun.Id id, int index, Optional<Damage> damage) {
         SortedRun sortedRun = Objects.requireNonNull(sortedRun(id));
         SortedRun.RunFile before = sortedRun.files().get(index);
@@ -514,7 +558,7 @@ final class DraftManifest {
 
     // ---- Findings
 
-    /** Records a finding that is open until the chain has a span that reaches an LSN. */
+    /** Records a finding that is open until the archived log has a span that reaches an LSN. */
     void addFinding(Kind kind, DraftLog log, long lsn, String detail) {
         isChanged |=
                 findings.add(
@@ -527,7 +571,9 @@ final class DraftManifest {
                 findings.add(new Finding(kind, endMicros(), Optional.empty(), 0, detail, isOpen));
     }
 
-    /** Returns whether a window may need a log object that was bad when its turn came. */
+    /**
+     * Returns whether a recovery window may need a log object that compaction has skipped as bad.
+     */
     boolean keepsLogObjects() {
         return findings.lastDamage().stream()
                 .anyMatch(each ->

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which tables the next manifest stores. A small manifest, and the first of a tenure, store
+ * Decides which tables the next manifest stores. A small manifest, and the first of a term, store
  * all. Any other stores its oldest section, and those that have changed; it shares the others with
  * the manifest before.
  *
- * <p>A mark that only prolongs an idle group's span is no change. It waits for its section's turn,
- * or for the first manifest after a minute.
+ * <p>A watermark that only extends an idle group's span is no change. It waits for its section's
+ * turn, or for the first manifest after a minute.
  */
 final class DraftSections {
     private static final long WATERMARK_WAIT_MICROS = TimeUnit.MINUTES.toMicros(1);
@@ -46,7 +46,7 @@ final class DraftSections {
 
     private final int sectionGroups;
 
-    /** By their first tables. The first section also takes all lower ids. */
+    /** The sections by their first tables. The first section also takes all lower ids. */
     private final NavigableMap<TableId, StoredSection> sections = new TreeMap<>();
 
     DraftSections(int sectionGroups) {
@@ -76,7 +76,7 @@ final class DraftSections {
                 });
     }
 
-    /** Returns whether a section lacks marks, or was stored too long ago. */
+    /** Returns whether a section lacks watermarks, or was stored too long ago. */
     boolean areStale(long nowMicros, long ageMicrosMax) {
         return sections.values().stream()
                 .anyMatch(stored ->
@@ -84,7 +84,7 @@ final class DraftSections {
                                 || Math.abs(nowMicros - stored.micros) > ageMicrosMax);
     }
 
-    /** Returns the last manifest of whose log objects no section lacks a mark. */
+    /** Returns the number of the last manifest whose watermarks are stored in all sections. */
     long watermarksStoredUpTo() {
         return sections.values().stream()
                 .filter(stored -> stored.lacksWatermarks)
@@ -125,7 +125,7 @@ final class DraftSections {
      * Puts what is left of the chosen tables into new sections, and returns all sections. A small
      * manifest has none.
      *
-     * @param tableCount of the whole draft
+     * @param tableCount the number of tables in the draft
      */
     List<Section> renew(
             Manifest.Head head,

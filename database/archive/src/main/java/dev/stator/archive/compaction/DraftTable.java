@@ -25,9 +25,24 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link TableHistory} as the archivist changes it. */
+/**
+ * Tracks which times of one table can be restored. It is the mutable form of a {@link
+ * TableHistory}.
+ *
+ * <p>Each group has a {@link DraftLog}, whose span grows with its watermarks. Spans that no longer
+ * grow are kept until the retention horizon has passed them and no pin needs them. A time is
+ * restorable if spans cover all keys at it, and neither damage nor a wrong clock has left a gap
+ * there.
+ *
+ * <p>A table has <i>ended</i> once auto-admin no longer assigns it, and then expires after its
+ * recovery period. It is <i>oversized</i> if it does not fit into the size bound. Its pins are kept
+ * in both cases.
+ */
 final class DraftTable {
-    /** With so many for each group, the gap of a further jump lasts until its time has come. */
+    /**
+     * The most clock corrections for each group. Beyond it, the gap of a further jump lasts until
+     * the clock reaches its end.
+     */
     private static final int CORRECTIONS_MAX = 64;
 
     private final TableId id;
@@ -44,10 +59,13 @@ final class DraftTable {
     private final List<Long> exemptPins = new ArrayList<>();
     private final DraftDamageGaps damageGaps = new DraftDamageGaps();
 
-    /** In the order of their groups. */
+    /** The archived logs, in the order of their groups. */
     private final List<DraftLog> logs = new ArrayList<>();
 
-    /** The chains' groups, and room for more. A search in them touches little memory. */
+    /**
+     * The ids of the logs' groups, with spare capacity. A search in this array touches little
+     * memory.
+     */
     private long[] groups = new long[1];
 
     /** When the table came back into the archive; entries from before were not spooled. */
@@ -55,7 +73,10 @@ final class DraftTable {
 
     private boolean isEndPostponed;
 
-    /** No right timestamp lies before it. Only the tenure that takes the table in knows it. */
+    /**
+     * When the table was created, so no correct timestamp is earlier. It is known only in the term
+     * in which archiving of the table begins.
+     */
     private long createdMicros;
 
     DraftTable(TableId id, long nowMicros) {
@@ -177,12 +198,12 @@ final class DraftTable {
         return highestMicros;
     }
 
-    /** Notes the timestamp of a change that the layers get. */
+    /** Notes the timestamp of a change that the sorted runs get. */
     void noteTimestamp(long micros) {
         highestMicros = Math.max(highestMicros, micros);
     }
 
-    /** Returns the latest demand after which all keys have a mark that their chain has reached. */
+    /** Returns the latest upload request that reached watermarks have answered for all keys. */
     TableProgress progress() {
         List<DraftLog.RequestedWatermark> watermarks =
                 logs.stream().flatMap(log -> log.requested().stream()).toList();
@@ -200,8 +221,9 @@ final class DraftTable {
     }
 
     /**
-     * Once all keys have their last mark, no change can follow. The window then goes on beyond the
-     * millisecond of the highest timestamp, whatever the leaders' clocks were.
+     * Closes the history once all keys have their last watermark, since no change can follow. The
+     * recovery window then extends beyond the millisecond of the highest timestamp, whatever the
+     * leaders' clocks were.
      */
     void closeIfLast() {
         if (logs.stream().anyMatch(DraftLog::hasLastWatermark)
@@ -218,7 +240,7 @@ final class DraftTable {
 
     // ---- Spans
 
-    /** Lets the children of the splits that a chain has reached go on with its span. */
+    /** Lets the children of the splits that an archived log has reached continue with its span. */
     void passSpanToChildren(DraftLog parent) {
         for (ArchivedLog.Split split = parent.takeReachedSplit();
                 split != null;
@@ -243,7 +265,8 @@ final class DraftTable {
     void beginAt(DraftLog log, ArchiveRecord.FullCopyEnd fullCopy) {
 
         end(log.span());
-        // A clock that was behind dates the base too early: it must not replace a damaged pin.
+        // A clock that was behind gives the full copy too early a time. The copy must not replace a
+        // damaged pin.
         long fromMicros =
                 damageGaps.all().isEmpty() || log.clock().refusals.isEmpty()
                         ? fullCopy.validFromMicros()
@@ -255,7 +278,7 @@ final class DraftTable {
         passSpanToChildren(log);
     }
 
-    /** Keeps the moments of a span that its chain is about to give up. */
+    /** Keeps a span restorable that its log is about to drop. */
     void end(@Nullable Span span) {
         if (span != null && !span.isEmpty()) {
             ended.add(span);
@@ -263,8 +286,8 @@ final class DraftTable {
     }
 
     /**
-     * Takes back the moments from one on, since versions are wrong or lost. A chain without a span
-     * has no known range, so it may have such versions.
+     * Makes some keys unrestorable from a time on, since versions are wrong or lost. A log without
+     * a span has no known range, so it is always affected.
      */
     void invalidate(Predicate<KeyRange> isAffected, long fromMicros) {
         for (DraftLog log : logs) {
@@ -287,7 +310,10 @@ final class DraftTable {
 
     // ---- Wrong clocks
 
-    /** Replaces a chain's marks, which have been ahead since a time, by its last one. */
+    /**
+     * Replaces a log's watermarks by its latest one, because the others came from a clock that was
+     * ahead.
+     */
     void rewindWatermarks(DraftLog log, long sinceMicros, long nowMicros) {
         GroupClock clock = log.clock();
         long micros = clock.watermark().micros();
@@ -306,9 +332,10 @@ final class DraftTable {
     }
 
     /**
-     * Lets all changes of a chain up to an LSN count from the last moment before a time.
+     * Makes all changes of a log up to an LSN visible from just before a time, whatever their
+     * timestamps are.
      *
-     * @param limitMicros the gaps that end by then stay
+     * @param limitMicros gaps that end by this time are not shortened
      */
     void correct(DraftLog log, Clocks.Reading upTo, long limitMicros) {
         if (corrections.size() >= CORRECTIONS_MAX * logs.size()) {
@@ -331,7 +358,9 @@ final class DraftTable {
         logs.forEach(each -> noteTimestamp(each.clock().highest.micros()));
     }
 
-    /** A backup has its writes whatever the clocks were, so a new gap does not take it. */
+    /**
+     * Exempts the restorable pins from a new gap. A backup has its writes whatever the clocks were.
+     */
     void exemptPinsIn(Gap gap) {
         if (pins.stream().anyMatch(pin -> gap.contains(pin) && !exemptPins.contains(pin))) {
             intactPinsIn(gap).stream()
@@ -344,7 +373,9 @@ final class DraftTable {
         return toHistory().without(List.of()).intactPins().stream().filter(gap::contains).toList();
     }
 
-    /** Returns whether a group's marks have not passed the gaps that wrong clocks have left. */
+    /**
+     * Returns whether a group's watermarks have not passed the gaps that wrong clocks have left.
+     */
     boolean endsInClockGap() {
         return logs.stream()
                 .anyMatch(log ->
@@ -356,7 +387,10 @@ final class DraftTable {
                                                         Gap.OPEN)));
     }
 
-    /** Keeps later entries out of the whole pins from a moment on, whose times will come again. */
+    /**
+     * Keeps later entries out of the restorable pins from a time on, because the clock will pass
+     * their times again.
+     */
     private void freeze(DraftLog log, long fromMicros) {
         Span own = log.span();
         if (pins.isEmpty() || pins.getLast() < fromMicros || own == null) {
@@ -382,8 +416,8 @@ final class DraftTable {
             }
         }
         if (!added.isEmpty()) {
-            // While another partition can still get the rest of a transaction, the moment needs
-            // this part.
+            // Only restorable pins are frozen. Until then another partition can still get the rest
+            // of a transaction, and the pin needs this partition's share.
             List<Long> restorable = toHistory().without(List.of()).intactPins();
             added.stream().filter(pin -> restorable.contains(pin.micros())).forEach(frozen::add);
         }
@@ -401,7 +435,9 @@ final class DraftTable {
 
     // ---- Retention
 
-    /** Returns whether that changes the table. */
+    /**
+     * Sets the recovery period, resumes an ended table, and returns whether anything has changed.
+     */
     boolean retainFor(long micros, long sizeBoundBytes, long nowMicros) {
         boolean isStillOversized = exceededBytes == sizeBoundBytes && !hasEnded();
         boolean changes =
@@ -420,10 +456,10 @@ final class DraftTable {
     }
 
     /**
-     * Readers give an ended table some minutes for its last log objects. Those begin again, once,
-     * after a time in which no node could upload.
+     * Moves the table's end to now, at most once, after a time in which no node could upload.
+     * Readers wait for the last log objects only for some minutes after that end.
      *
-     * @return whether that changes the table
+     * @return whether the table has changed
      */
     boolean postponeEnd(long nowMicros) {
         boolean postpones = hasEnded() && !isEndPostponed && !hasReachedPins();
@@ -434,13 +470,14 @@ final class DraftTable {
         return postpones;
     }
 
-    /** Returns whether no pin waits for its moment. */
+    /** Returns whether the spans have reached every pin. */
     boolean hasReachedPins() {
         return toHistory().without(List.of()).intactPins().equals(pins);
     }
 
     /**
-     * A moment before the horizon can be pinned only if it was so all along.
+     * Replaces the pins. A time before the retention horizon is accepted only if it is pinned
+     * already.
      *
      * @return whether the pins have changed
      */
@@ -459,13 +496,13 @@ final class DraftTable {
         return !pins.equals(before);
     }
 
-    /** Returns whether nothing of the table is needed any more, but for its pins. */
+    /** Returns whether nothing of the table is needed any more, except for its pins. */
     boolean hasExpired(long nowMicros, long slackMicros) {
         return hasEnded()
                 && (isOversized() || nowMicros - endedMicros > periodMicros + slackMicros);
     }
 
-    /** Returns the latest settled time of each group that has one. */
+    /** Returns the latest closed timestamp of each group that has one. */
     LongStream closedTimestamps() {
         return closedTimestampsOfFirst(logs.size());
     }
@@ -477,14 +514,17 @@ final class DraftTable {
                 .filter(micros -> micros > 0);
     }
 
-    /** The horizon follows the slowest group, so that a clock that is ahead does not move it. */
+    /**
+     * Advances the retention horizon. It follows the slowest group, so that a clock that is ahead
+     * does not move it.
+     */
     void advanceHorizon(long nowMicros, long slackMicros) {
         logs.forEach(DraftLog::dropUselessFullCopies);
         long closedMicros = closedTimestamps().min().orElse(0);
         forgetBefore(Math.min(nowMicros, closedMicros) - periodMicros - slackMicros);
     }
 
-    /** Shortens the window to a share of its length. Its latest moment stays. */
+    /** Shortens the recovery window to a share of its length. Its latest time stays. */
     void shorten(double share) {
         toHistory()
                 .window(0)
@@ -510,7 +550,9 @@ final class DraftTable {
                 span -> span.toMicros() < horizonMicros && pins.stream().noneMatch(span::contains));
     }
 
-    /** Leaves the table out until it is archived anew or the bound of size is another. */
+    /**
+     * Stops archiving the table, until it ends and is assigned again, or the size bound changes.
+     */
     void markOversized(long sizeBoundBytes) {
         exceededBytes = sizeBoundBytes;
         if (isPinned()) {
@@ -521,7 +563,7 @@ final class DraftTable {
         }
     }
 
-    /** Ends the window of a pinned table, so that merges drop all that no pin needs. */
+    /** Ends the recovery window of a pinned table, so that merges drop all that no pin needs. */
     void keepPinsOnly() {
         for (DraftLog log : logs) {
             end(log.span());
@@ -529,7 +571,7 @@ final class DraftTable {
         }
         long lastMicros = pins.getLast();
         ended.replaceAll(span -> span.to(Math.min(span.toMicros(), lastMicros)));
-        // The last pin may be far ahead, and would keep a new window from beginning.
+        // The last pin may be far ahead, and would keep a new recovery window from beginning.
         forgetBefore(ended.stream().mapToLong(Span::toMicros).max().orElse(0) + 1);
     }
 }

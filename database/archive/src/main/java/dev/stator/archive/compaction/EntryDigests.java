@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers a digest of each recently folded entry, to compare the copies of the other replicas
- * with. The oldest digests give way, so a copy that comes very late is not compared.
+ * Remembers a digest of each recently compacted entry, for comparison with the other replicas'
+ * copies. The oldest digests are evicted, so a very late copy is not compared.
  */
 final class EntryDigests {
     private static final int ENTRIES_PER_CHUNK_MAX = 1024;
@@ -27,10 +27,10 @@ final class EntryDigests {
     private static final long DISPUTED = 0;
 
     /**
-     * What is in doubt because two copies differ.
+     * The keys and times that cannot be trusted because two copies differ.
      *
-     * @param range has the keys of both
-     * @param fromMicros is not above the timestamps of either
+     * @param range contains the keys of both copies
+     * @param fromMicros is not above the timestamps of either copy
      */
     record Difference(KeyRange range, long fromMicros) {}
 
@@ -60,7 +60,7 @@ final class EntryDigests {
     private final long bytesMax;
     private final Map<GroupId, NavigableMap<Long, DigestChunk>> byGroup = new HashMap<>();
 
-    /** By the age of their newest entries, whose copies are the ones still to come. */
+    /** The chunks by the age of their newest entries, whose copies are still to come. */
     private final SequencedSet<DigestChunk> byAge = new LinkedHashSet<>();
 
     private long sizeBytes;
@@ -70,7 +70,9 @@ final class EntryDigests {
     }
 
     /**
-     * @param range has the entry's keys
+     * Remembers an entry's digest.
+     *
+     * @param range contains the entry's keys
      */
     void remember(ArchiveRecord entry, KeyRange range) {
         DigestChunk chunk = chunkBefore(entry.group(), entry.lsn());

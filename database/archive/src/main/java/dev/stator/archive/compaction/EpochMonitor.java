@@ -21,15 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Watches the other epochs in the cluster's folder. It notes which of them are being written, tells
- * of such a copy of the cluster, renews the {@link Holds} that their manifests name, and releases
- * the rest.
+ * Monitors the other epochs in the cluster's folder. An epoch that gets new manifests belongs to a
+ * running copy of the cluster, and is reported. The monitor renews the {@link Holds} that other
+ * epochs' manifests name, and releases the rest.
  */
 final class EpochMonitor {
     private static final long PERIOD_MICROS = TimeUnit.SECONDS.toMicros(10);
     private static final long REPORT_PERIOD_MICROS = TimeUnit.DAYS.toMicros(1);
 
-    /** What one manifest of another epoch says of this one. */
+    /** What one manifest of another epoch needs of this epoch. */
     private record EpochNeeds(long number, boolean knowsThis, List<Need> needs) {}
 
     private final Epoch epoch;
@@ -49,7 +49,7 @@ final class EpochMonitor {
         return surveyedMicros != 0;
     }
 
-    /** Returns whether the cluster of another epoch may still fold log objects. */
+    /** Returns whether the cluster of another epoch may still compact log objects. */
     boolean mayCompact() {
         return !isSurveyed()
                 || holds.others().stream()
@@ -70,7 +70,7 @@ final class EpochMonitor {
     }
 
     /**
-     * Looks at all other epochs if that is due, and returns whether the holds have changed.
+     * Polls all other epochs if that is due, and returns whether the holds have changed.
      *
      * @param isNew whether this epoch has no manifest yet
      */
@@ -132,7 +132,7 @@ final class EpochMonitor {
                 known.epoch(), number, holds.runMicros(), isFirst ? Order.EARLIER : order);
     }
 
-    /** Returns whether the new manifests of an epoch are old ones, which someone has put back. */
+    /** Returns whether an epoch's new manifests are old ones that an operator has restored. */
     private boolean hasRestoredManifests(OtherEpoch other) throws IOException {
         long beganMicros =
                 draft.tables().stream().mapToLong(DraftTable::beganMicros).min().orElse(0);
@@ -147,7 +147,10 @@ final class EpochMonitor {
         }
     }
 
-    /** Adds what an epoch needs of this one. Its windows pass also while its cluster is down. */
+    /**
+     * Adds what another epoch needs of this one. Its recovery windows expire even while its cluster
+     * is down.
+     */
     private OtherEpoch read(OtherEpoch other, List<Need> named) throws IOException {
         EpochNeeds last = needsByEpoch.get(other.epoch());
         if (last == null || last.number() < other.number()) {

@@ -22,12 +22,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the manifest that an archivist would have published next, for a cluster that may be gone.
- * It notes damaged parts, and folds the log objects that no manifest has. No node can vouch for
- * those, so it lists them. It creates layers in the epoch's store, and deletes nothing.
+ * Builds the manifest that an archiver would have published next, for a cluster that may be lost.
+ * It records damaged run files, and compacts the log objects that no manifest includes. No node can
+ * confirm these, so it lists them. It creates sorted runs in the epoch's store, and deletes
+ * nothing.
  */
 public final class FinalCompaction {
-    /** Nothing merges the new layers, and a reader holds a block of each. */
+    /**
+     * The most sorted runs that it creates. Nothing merges them, and a reader holds a block of
+     * each.
+     */
     private static final int SORTED_RUNS_MAX = 512;
 
     private final Epoch epoch;
@@ -38,7 +42,7 @@ public final class FinalCompaction {
     private final PendingWatermarks waiting;
     private final Predicate<LogObjectName> belongs;
 
-    /** For each node the highest listed sequence of each run that is not folded yet. */
+    /** For each node the highest listed sequence of each incarnation that is not compacted yet. */
     private final NavigableMap<NodeId, NavigableMap<Long, Long>> incarnations = new TreeMap<>();
 
     /** The name up to which the log objects are listed; null once all are. */
@@ -72,12 +76,12 @@ public final class FinalCompaction {
         waiting = new PendingWatermarks(epoch, published, draft);
     }
 
-    /** Notes what a check of the part at an index has found. */
+    /** Notes what a check of the run file at an index has found. */
     public void checked(SortedRun.Id sortedRun, int index, Optional<Damage> damage) {
         draft.checked(sortedRun, index, damage);
     }
 
-    /** Does a bounded piece of work, and returns whether there is more. It can be repeated. */
+    /** Does a bounded piece of work, and returns whether there is more. It can be retried. */
     public boolean step() throws IOException {
         if (listedUpTo != null) {
             list(listedUpTo);
@@ -117,7 +121,10 @@ public final class FinalCompaction {
         }
     }
 
-    /** Takes one run of each node, first one that has been folded in part, since that is older. */
+    /**
+     * Confirms the objects of one more incarnation of each node. A partly compacted one comes
+     * first, since it is older.
+     */
     private boolean confirmNextIncarnations() {
         List<ConfirmedUploads> next = new ArrayList<>();
         incarnations.forEach((node, left) -> {
@@ -142,7 +149,7 @@ public final class FinalCompaction {
         return !next.isEmpty();
     }
 
-    /** Returns whether log objects remain because their layers would be too many. */
+    /** Returns whether log objects remain because their sorted runs would be too many. */
     public boolean isCutShort() {
         return draft.sortedRuns().size() - published.sortedRuns().size() >= SORTED_RUNS_MAX;
     }

@@ -25,15 +25,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lists the cluster's objects when a tenure begins and then once a day, a page in each step, and
- * gives the trash what crashes and other epochs have left:
+ * Finds the objects that crashes and other epochs have left behind, and queues them for deletion.
+ * It lists the cluster's objects when a term begins and then once a day, one page in each step.
+ * These are garbage:
  *
  * <ul>
- *   <li>old manifests, and layers that no manifest will name;
- *   <li>epochs that have been silent for longer than any window, and name no pin;
- *   <li>log objects that are folded, unless one may have been bad then, or another epoch may still
- *       fold them;
- *   <li>log objects for which no node has vouched in a week, unless another epoch may need them.
+ *   <li>old manifests, and sorted runs that no manifest will name;
+ *   <li>epochs that have published nothing for longer than any recovery window, and name no pin;
+ *   <li>compacted log objects, unless one may have been skipped as bad, or another epoch may still
+ *       compact them;
+ *   <li>log objects that no node has confirmed for a week, unless another epoch may need them.
  * </ul>
  */
 final class GarbageCollector {
@@ -61,17 +62,18 @@ final class GarbageCollector {
     private final DeletionQueue deletions;
     private final Predicate<SortedRun.Id> isBeingWritten;
 
-    /** The present stage is the first. */
+    /** The stages in rotation, with the current one first. */
     private final Deque<Stage> stages = new ArrayDeque<>(List.of(Stage.values()));
 
     private String after = "";
     private long beganMicros;
 
-    /** The other epochs that this sweep has not judged yet. */
+    /** The other epochs that this collection has not examined yet. */
     private final Deque<Long> epochs = new ArrayDeque<>();
 
     /**
-     * When each log object without a voucher was first seen: by the last sweep, and by this one.
+     * When each log object that no node has confirmed was first listed. The first map is the
+     * previous collection's, and the second this one's.
      */
     private Map<String, Long> orphans = Map.of();
 
@@ -96,7 +98,8 @@ final class GarbageCollector {
         if (!deletions.hasCapacity()) {
             return false;
         }
-        Invariants.check(!draft.isChanged(), "a sweep judges by a draft that has all its layers");
+        Invariants.check(
+                !draft.isChanged(), "garbage collection uses a draft that has all its sorted runs");
         boolean isStageDone =
                 switch (stages.element()) {
                     case MANIFESTS -> collectManifests();
@@ -143,7 +146,10 @@ final class GarbageCollector {
         return page.size() < ObjectStore.LIST_MAX;
     }
 
-    /** A successor begins its layers at manifests that this archivist has not published. */
+    /**
+     * Returns whether no manifest will name a run file. A successor's files are safe: their ids
+     * have manifest numbers that this archiver has not published.
+     */
     private boolean isOrphanFile(String name) {
         Matcher matcher = FILE.matcher(name.substring(epoch.sortedRunsPrefix().length()));
         if (!matcher.matches()) {
@@ -158,7 +164,7 @@ final class GarbageCollector {
                 && !isBeingWritten.test(id);
     }
 
-    /** Judges the next of the other epochs, and returns whether there is none. */
+    /** Examines the next of the other epochs, and returns true if none was left. */
     private boolean collectEpoch() throws IOException {
         if (epochs.isEmpty()) {
             return true;
@@ -176,8 +182,8 @@ final class GarbageCollector {
     }
 
     /**
-     * An epoch whose manifest cannot be read is left to the operator. One that names a pin of
-     * another epoch stays too, since that keeps the pin.
+     * Returns whether an epoch may be deleted. One whose manifest cannot be read is left to the
+     * operator. One that names a pin of another epoch stays too, since it keeps that pin.
      */
     private boolean hasExpired(OtherEpoch other) throws IOException {
         if (monitor.idleMicros(other) <= KEPT_MICROS) {
@@ -213,7 +219,7 @@ final class GarbageCollector {
         }
         Invariants.check(
                 logObjects.isCompacted(log) || log.sequence() > logObjects.confirmedOf(log),
-                "a vouched log object stays until it is folded",
+                "a confirmed log object stays until it is compacted",
                 log,
                 logObjects.confirmedOf(log));
         return true;

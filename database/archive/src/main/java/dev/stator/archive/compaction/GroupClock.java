@@ -23,7 +23,10 @@ final class GroupClock {
 
     final List<Refusal> refusals = new ArrayList<>();
 
-    /** Every group has a mark twice a minute. A new object for each would lengthen collections. */
+    /**
+     * The last watermark, as two numbers. Every group has one twice a minute, and an object for
+     * each would lengthen the JVM's garbage collections.
+     */
     private long watermarkLsn;
 
     private long watermarkMicros;
@@ -49,7 +52,9 @@ final class GroupClock {
         return new Clocks.Group(id, highest, watermark(), closedMicros, List.copyOf(refusals));
     }
 
-    /** The child of a split has its parent's items, with their timestamps. */
+    /**
+     * Takes over the parent's highest timestamp, since the child of a split has its parent's items.
+     */
     void inherit(GroupClock parent, long splitLsn) {
         long micros = parent.highest.micros();
         if (micros > highest.micros()
@@ -62,7 +67,10 @@ final class GroupClock {
         return gap.toMicros() - gap.fromMicros();
     }
 
-    /** Gaps whose ends lie far apart stay apart, since only one of them may be shortened later. */
+    /**
+     * Adds a gap. Overlapping gaps whose ends lie far apart are not joined, since only one of them
+     * may be shortened later.
+     */
     void refuse(Refusal added) {
         for (int i = refusals.size() - 1; i >= 0; i--) {
             Gap known = refusals.get(i).gap();
@@ -103,7 +111,10 @@ final class GroupClock {
                         Math.max(a.gap().toMicros(), b.gap().toMicros())));
     }
 
-    /** Lets a gap that has neither a beginning nor an end begin at a time, if there is one. */
+    /**
+     * Moves the start of each gap that covers all times to the given time, and returns whether
+     * there was such a gap.
+     */
     boolean allowTimesBefore(long untilMicros) {
         List<Refusal> unbounded =
                 refusals.stream()
@@ -114,7 +125,7 @@ final class GroupClock {
         return !unbounded.isEmpty();
     }
 
-    /** Makes the moments before a time a gap of their own, which nothing gives back. */
+    /** Splits the open gaps at a time. The times before it then stay refused for good. */
     void splitOpenGaps(long micros) {
         List<Refusal> open =
                 refusals.stream()
@@ -129,7 +140,10 @@ final class GroupClock {
         }
     }
 
-    /** Every change up to an LSN counts from a time on, so their gaps beyond a limit end there. */
+    /**
+     * Shortens the gaps that changes up to an LSN have caused, since all these changes are visible
+     * from the given time on. Gaps that end by the limit stay.
+     */
     void endGaps(Reading upTo, long limitMicros) {
         refusals.replaceAll(refusal ->
                 refusal.lsn() <= upTo.lsn() && refusal.gap().toMicros() > limitMicros

@@ -26,14 +26,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The {@link Sharing} of a draft. An archivist cannot know whether its cluster is a copy that has
- * started before the original. So it holds for a week what its predecessor needed. By then the
+ * Retains data on behalf of a possible copy of the cluster. It is the mutable form of a {@link
+ * Sharing}.
+ *
+ * <p>An archiver cannot know whether its cluster is a copy that has started before the original. So
+ * it holds for a week the pins and recovery windows that its predecessor needed. By then the
  * original has an epoch of its own, whose manifests renew the holds (see {@link EpochMonitor}).
  *
- * <p>The week counts only the time in which an archivist runs, so no wall clock shortens it.
+ * <p>The week counts only the time in which an archiver runs, so no wall clock shortens it.
  */
 final class Holds {
-    /** An original that starts at the end of the seventh day has an hour to publish. */
+    /**
+     * How long a hold lasts. An original that starts at the end of the seventh day still has an
+     * hour to publish.
+     */
     static final long HELD_MICROS = TimeUnit.DAYS.toMicros(7) + TimeUnit.HOURS.toMicros(1);
 
     private static final long PERIOD_MICROS_MAX =
@@ -44,7 +50,7 @@ final class Holds {
     private final List<TermEnd> ends = new ArrayList<>();
     private final NavigableMap<Need, Long> untilMicros = new TreeMap<>();
 
-    /** Those of the holds that are pins. Each table has another for its window. */
+    /** The holds that are pins. Each table has one more hold, for its recovery window. */
     private final NavigableSet<Need> heldPins = new TreeSet<>();
 
     private SortedSet<Need> needs;
@@ -107,7 +113,9 @@ final class Holds {
     }
 
     /**
-     * @param retainedMicros how far the time of retention has gone on meanwhile
+     * Advances the running time.
+     *
+     * @param retainedMicros how far the retention clock has advanced meanwhile
      */
     void tick(long passedMicros, long retainedMicros) {
         runMicros += passedMicros;
@@ -130,7 +138,7 @@ final class Holds {
                 holds.isEmpty() ? List.of() : ends);
     }
 
-    /** Returns whether that changes the manifest. */
+    /** Takes the cluster's needs from an assignment, and returns whether they have changed. */
     boolean apply(ArchiveAssignment assignment, long retentionMicros) {
         SortedSet<Need> before = needs;
         needs = new TreeSet<>();
@@ -156,7 +164,7 @@ final class Holds {
         return untilMicros.size() > before;
     }
 
-    /** Returns whether a pin has stayed for so long only because its hold is not released. */
+    /** Returns whether a pin has stayed for this long only because its hold is not released. */
     boolean keepsOverduePin(long overdueMicros) {
         return untilMicros.entrySet().stream()
                 .anyMatch(hold ->
@@ -184,8 +192,8 @@ final class Holds {
     }
 
     /**
-     * Returns the longest period that is held of a table in this epoch, or zero. It is longer by
-     * what a wall clock that is ahead may have taken from it.
+     * Returns the longest recovery period that is held for a table in this epoch, or zero. It is
+     * extended by what a wall clock that is ahead may have taken from it.
      */
     long periodMicros(TableId table) {
         Need longest = untilMicros.floorKey(new Need(Need.HERE, table, false, Long.MAX_VALUE));

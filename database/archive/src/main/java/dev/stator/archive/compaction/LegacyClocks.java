@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Reads what was archived below feature level 10, whose marks do not tell their leader's clock. It
- * shows that timestamps are ahead, but not where or since when.
+ * Handles wrong clocks in data that was archived below feature level 10, whose watermarks do not
+ * carry their leader's clock. Such data shows that timestamps are ahead, but not where or since
+ * when.
  */
 final class LegacyClocks {
     private final DraftManifest draft;
@@ -21,7 +22,7 @@ final class LegacyClocks {
         this.opened = opened;
     }
 
-    /** Refuses the whole window of a table whose timestamps are ahead. */
+    /** Refuses the whole recovery window of a table whose timestamps are ahead. */
     void open() {
         long endMicros = opened.version() == 1 ? endMicros() : Long.MAX_VALUE;
         for (DraftTable table : draft.tables()) {
@@ -39,7 +40,7 @@ final class LegacyClocks {
         }
     }
 
-    /** Returns a time that no right timestamp in the draft exceeds, without a look at the clock. */
+    /** Returns a time that no correct timestamp in the draft exceeds, without reading the clock. */
     private long endMicros() {
         return closedTimestamps()
                         .map(closedMicros -> closedMicros + SHORT_JUMP_MICROS)
@@ -54,8 +55,8 @@ final class LegacyClocks {
     }
 
     /**
-     * No mark will tell when the writes of a lost cluster were made that are stamped ahead. They
-     * count from the last moment that its tables have in common.
+     * Corrects a lost cluster's writes whose timestamps are ahead, since no watermark will report
+     * their real time. They become visible at the last time that all its tables have reached.
      */
     void finish(List<DraftTable> tables) {
         if (!draft.isLast()) {

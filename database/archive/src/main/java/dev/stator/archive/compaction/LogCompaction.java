@@ -19,11 +19,24 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** Reads log objects, notes their records in the chains, and sorts the new versions into layers. */
+/**
+ * Compacts log objects into sorted runs.
+ *
+ * <p>A log object has the records of many groups in the order of one node's spool, and several
+ * nodes may upload the same entry. A step notes each record in its group's {@link DraftLog}. It
+ * buffers the versions of an entry's first copy, and compares later copies by their digests. An
+ * object that stays missing or damaged is skipped.
+ *
+ * <p>After a step, the draft counts entries that are only in the buffer. So {@link #store} must
+ * succeed before the draft is published.
+ */
 final class LogCompaction {
     private static final int OBJECTS_PER_STEP_MAX = 64;
 
-    /** A step reads at most so many times the buffer's size, since it may be mostly copies. */
+    /**
+     * A step reads at most this multiple of the buffer's size. Duplicate entries do not fill the
+     * buffer.
+     */
     private static final int READ_FACTOR = 4;
 
     private static final int OUTAGE_HOLE_WAITS = 30;
@@ -39,13 +52,13 @@ final class LogCompaction {
     private final ArrayDeque<LogObjectName> retries = new ArrayDeque<>();
     private long retryAtMicros;
 
-    /** The last manifest at which no chain had a hole. */
+    /** The last manifest at which no archived log had a hole. */
     private long completeAtManifest = -1;
 
     /** The object that the last step has left half read. A successor reads it again. */
     private @Nullable OpenObject reading;
 
-    /** The layer that the store has not confirmed yet. */
+    /** The sorted run that the store has not confirmed yet. */
     private SortedRun.@Nullable Id writing;
 
     private record OpenObject(LogObjectName name, LogObjectReader records) {}
@@ -90,7 +103,10 @@ final class LogCompaction {
         return objects > 0;
     }
 
-    /** An object that stayed bad is still in the store, and may fill a hole when it reads well. */
+    /**
+     * Returns the next object to read, or null. Skipped objects are retried while there is a hole,
+     * since they may have become readable.
+     */
     private @Nullable LogObjectName next() throws IOException {
         long runMicros = draft.holds().runMicros();
         LogObjectName name = logObjects.next(runMicros);
@@ -111,7 +127,7 @@ final class LogCompaction {
     }
 
     private boolean hasHole() {
-        // The last fold of a lost cluster keeps one number throughout.
+        // The final compaction of a lost cluster never changes the draft's number.
         boolean hasHole =
                 (draft.isLast() || completeAtManifest != draft.number())
                         && draft.unexaminedTables()
@@ -121,7 +137,10 @@ final class LogCompaction {
         return hasHole;
     }
 
-    /** An object that the store lists, while no node's objects read well, points to an outage. */
+    /**
+     * Returns how long a bad object is retried. If the store lists it while no node's objects are
+     * readable, an outage is likely, and the wait is longer.
+     */
     private long waitMicros(LogObjectName bad) throws IOException {
         String name = bad.toString();
         boolean mayBeOutage =
@@ -176,7 +195,10 @@ final class LogCompaction {
         draft.changed();
     }
 
-    /** Other replicas upload the entries too, so the chains tell whether this leaves a hole. */
+    /**
+     * Skips a bad object. Other replicas upload its entries too, so only the archived logs show
+     * whether this leaves a hole.
+     */
     private void skip(LogObjectName name, BadObject bad) throws IOException {
         LogObjectName last = bad.kind() == Kind.OBJECT_MISSING ? lastMissingFrom(name) : name;
         if (bad.kind() != Kind.OBJECT_MISSING || !logObjects.mayBeDeleted(last)) {
@@ -254,7 +276,7 @@ final class LogCompaction {
         table.passSpanToChildren(log);
     }
 
-    /** Gives a span to a chain that has its log from the first entry up to an LSN. */
+    /** Begins a span for a new log that has all entries from the first up to an LSN. */
     private void beginIfComplete(DraftTable table, DraftLog log, KeyRange range, long lsn) {
         if (log.isCompleteFromStart(lsn)) {
 
@@ -291,7 +313,9 @@ final class LogCompaction {
         }
     }
 
-    /** Writes the buffer as a layer of the draft. The draft is not whole before that. */
+    /**
+     * Writes the buffer as a sorted run of the draft. The draft must not be published before that.
+     */
     void store() throws IOException {
         if (buffer.sizeBytes() == 0) {
             return;

@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which log objects are folded, and which the nodes have vouched for. Each node's objects are
- * taken in order, and the nodes in turn, so that the copies of an entry come close together.
+ * Knows which log objects are compacted, and which the nodes have confirmed. Each node's objects
+ * are taken in order, and the nodes in turn, so that the copies of an entry come close together.
  */
 final class LogObjects {
     /** Nodes that report no more are forgotten beyond this number. */
@@ -30,24 +30,29 @@ final class LogObjects {
 
     private final String cluster;
 
-    /** For each node the highest folded sequence of each run, the oldest run first. */
+    /**
+     * For each node the highest compacted sequence of each incarnation, the oldest incarnation
+     * first.
+     */
     private final NavigableMap<NodeId, Map<Long, Long>> compacted = new TreeMap<>();
 
     private final NavigableMap<NodeId, List<Uploaded>> confirmed = new TreeMap<>();
 
-    /** What nodes had vouched for before the epoch knew them. Another epoch may have deleted it. */
+    /** What nodes had confirmed before the epoch knew them. Another epoch may have deleted it. */
     private final Map<NodeId, List<Uploaded>> inherited = new HashMap<>();
 
     private BooleanSupplier mayOthersCompact = () -> false;
     private NodeId lastNode = new NodeId(0, 0);
     private long goodReadMicros = -1;
 
-    /** The nodes whose last object that was read is missing or altered. */
+    /** The nodes whose most recently read object was missing or altered. */
     private final Map<NodeId, BadReads> badReads = new HashMap<>();
 
     /**
-     * @param count of the reads of this object
-     * @param sinceMicros since when no object of the node has read well
+     * The failed reads of one node's objects.
+     *
+     * @param count how often this object was read
+     * @param sinceMicros since when no object of the node has been readable
      * @param isPaused whether the next read waits
      */
     private record BadReads(
@@ -91,7 +96,10 @@ final class LogObjects {
         }
     }
 
-    /** Counts every vouched object that is missing, also of a node that the epoch did not know. */
+    /**
+     * Treats every confirmed object that is missing as lost, even if the epoch did not know its
+     * node.
+     */
     void expectAll() {
         inherited.clear();
     }
@@ -109,8 +117,8 @@ final class LogObjects {
     }
 
     /**
-     * Returns whether another epoch may still need an object. A node's present run began after its
-     * directory was copied, and both clusters vouch for the earlier ones.
+     * Returns whether another epoch may still need an object. A node's present incarnation began
+     * after its directory was copied, and both clusters confirm the earlier ones.
      */
     boolean isShared(LogObjectName name) {
         List<Uploaded> incarnations = confirmed.getOrDefault(name.node(), List.of());
@@ -124,7 +132,9 @@ final class LogObjects {
                 .allMatch(node -> firstUncompacted(node.node(), node.incarnations()) == null);
     }
 
-    /** Returns how many vouched objects are not folded, of the node that has the most of them. */
+    /**
+     * Returns how many confirmed objects are not compacted, of the node that has the most of them.
+     */
     long uncompactedMax() {
         long most = 0;
         for (var node : confirmed.entrySet()) {
@@ -141,7 +151,7 @@ final class LogObjects {
         return most;
     }
 
-    /** Returns the highest vouched sequence of the object's run. */
+    /** Returns the highest confirmed sequence of the object's incarnation. */
     long confirmedOf(LogObjectName name) {
         return highest(confirmed, name);
     }
@@ -160,7 +170,7 @@ final class LogObjects {
 
     /**
      * Notes a bad read, and returns whether the object is taken for lost. Until then the other
-     * nodes go on, and it is read again.
+     * nodes continue, and it is read again.
      */
     boolean givesUp(LogObjectName name, long nowMicros, long waitMicros) {
         BadReads last =
@@ -194,7 +204,7 @@ final class LogObjects {
         return bad != null && bad.isPaused() && nowMicros - bad.lastMicros() < RETRY_MICROS;
     }
 
-    /** Returns the object to fold next, or null if there is none. */
+    /** Returns the object to compact next, or null if there is none. */
     @Nullable LogObjectName next(long nowMicros) {
         for (var nodes :
                 List.of(confirmed.tailMap(lastNode, false), confirmed.headMap(lastNode, true))) {
@@ -219,7 +229,7 @@ final class LogObjects {
         return null;
     }
 
-    /** The objects of a run up to this one are done with. */
+    /** Records that an incarnation's objects up to this one are compacted or skipped. */
     void done(LogObjectName name) {
         Map<Long, Long> incarnations = incarnationsOf(name.node());
         incarnations.put(name.incarnation(), name.sequence());

@@ -20,14 +20,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges some layers into one, a bounded piece in each step. A step that has failed can be
- * repeated. A merge of all layers also drops the deletes that have nothing left to hide.
+ * Merges some sorted runs into one, in bounded steps. A step that has failed can be retried. A
+ * merge of all sorted runs also drops the deletes that have nothing left to hide.
  */
 final class Merge {
-    /** A step reads at most so many times a part's size. */
+    /** A step reads at most this many times a run file's size. */
     private static final int READ_FACTOR = 2;
 
-    /** What a version weighs besides its key and its item. */
+    /** The size of a version besides its key and its item. */
     private static final int VERSION_BYTES = 16;
 
     private record Delete(Bytes key, long rank, long timestampMicros) {}
@@ -50,7 +50,7 @@ final class Merge {
     private TableId table = TableId.NONE;
     private long tableBytes;
 
-    /** Null in a table that the archive keeps no longer. */
+    /** The filter of the current table; null if the archive no longer keeps that table. */
     private @Nullable MergeFilter filter;
 
     /** A delete that is written only if an older version of its key is. */
@@ -94,17 +94,17 @@ final class Merge {
         return beganMicros;
     }
 
-    /** Returns for each group the lowest LSN at which the merged layer gives it. */
+    /** Returns for each group the lowest LSN at which the merged run can still be read. */
     Map<GroupId, Long> exactFrom() {
         return exactFrom;
     }
 
-    /** Returns what each table has in the merged layer, before compression. */
+    /** Returns each table's size in the merged run, before compression. */
     NavigableMap<TableId, Long> keptBytes() {
         return keptBytes;
     }
 
-    /** Returns the merged layer once it is whole. */
+    /** Merges the next versions. Returns the merged run once it is complete, and null before. */
     @Nullable SortedRun step() throws IOException {
         long readBytes = 0;
         while (readBytes < (long) READ_FACTOR * fileBytes) {

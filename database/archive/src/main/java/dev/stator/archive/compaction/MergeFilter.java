@@ -23,17 +23,20 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Decides which versions of one table a merge keeps. It gets them in the order of a layer, and
- * judges by the table's history at the merge's beginning. A version goes if
+ * Decides which versions of one table a merge keeps. It gets each key's versions from the newest to
+ * the oldest, and uses the table's history at the start of the merge. A version is dropped if
  *
  * <ul>
- *   <li>it counts above no floor that a span has or may get, or
- *   <li>a later entry hides it at every moment from the horizon on, and at every pin, or
- *   <li>the table is kept for its pins alone, and none of them shows it.
+ *   <li>no current or future span reads it (see {@link Rank#counts}), or
+ *   <li>a later entry hides it at all times from the retention horizon on, and at every pin, or
+ *   <li>the table is kept only for its pins, and it is visible at none of them.
  * </ul>
  *
- * The version that a frozen pin shows stays in any case, and so does one that counts at a pin
- * before its timestamp.
+ * <p>The version that a frozen pin reads always stays. So does one that a clock correction makes
+ * visible at a pin before its timestamp.
+ *
+ * <p>The invariant is that no read at a retained time would return a dropped version. It is checked
+ * for each one.
  */
 final class MergeFilter {
     private final TableHistory table;
@@ -47,7 +50,7 @@ final class MergeFilter {
     /** For each group, the LSN below which dropped versions were visible. */
     private final Map<GroupId, Long> exactFrom;
 
-    /** The lowest floor that a chain without a span may get. */
+    /** The lowest floor that an archived log without a span may get. */
     private long waitingFloor = Long.MAX_VALUE;
 
     private Bytes key = Bytes.EMPTY;
@@ -56,7 +59,7 @@ final class MergeFilter {
     private List<ArchivedLog> sliceLogs = List.of();
     private long lowestFloor;
 
-    /** The frozen pins of the key that have not met their version yet. */
+    /** The key's frozen pins whose version has not been found yet. */
     private final List<FrozenPin> unmatchedPins = new ArrayList<>();
 
     /** The lowest timestamp of the key's entries so far, and the LSN of the last of them. */
@@ -140,7 +143,7 @@ final class MergeFilter {
         return keeps;
     }
 
-    /** Checks by the reader's rule that a version is not the one of any moment that is kept. */
+    /** Checks, by the reader's rule, that a version is visible at no retained time. */
     private void checkInvisible(long rank, long timestampMicros) {
         for (Span span : sliceSpans) {
             long first = Math.max(timestampMicros, span.fromMicros());
@@ -148,7 +151,7 @@ final class MergeFilter {
             if (first <= last && Rank.counts(rank, span.floor())) {
                 Invariants.check(
                         last < table.retention().horizonMicros() && firstPinFrom(first) > last,
-                        "no kept moment shows a version that a merge drops",
+                        "no retained time shows a version that a merge drops",
                         span,
                         timestampMicros);
             }
@@ -178,7 +181,10 @@ final class MergeFilter {
         return next < pins.length ? pins[next] : Long.MAX_VALUE;
     }
 
-    /** Only an entry that a chain has reached hides, since reads at an LSN must learn of it. */
+    /**
+     * Returns whether a later entry hides a version. Only entries that an archived log has reached
+     * count, since the log must record the drop for reads at an LSN.
+     */
     private boolean isHidden(long timestampMicros) {
         if (hiddenFromMicros > table.retention().horizonMicros() || isPinned(timestampMicros)) {
             return false;
@@ -193,7 +199,7 @@ final class MergeFilter {
         return isReached;
     }
 
-    /** Returns whether no version below this entry that would count can still come. */
+    /** Returns whether every relevant version below this entry has arrived. */
     boolean hasAllBelow(long rank) {
         for (ArchivedLog log : sliceLogs) {
             if (rank > spanOf(log).floor() && Rank.lsn(rank) <= log.reachedLsn()) {

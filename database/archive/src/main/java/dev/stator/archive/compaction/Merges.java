@@ -16,33 +16,35 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the merges and runs them. Layers of about one size are merged when there are enough of
- * them, so a version is written about once for each sixfold growth. All layers are merged once in a
- * period, which is when old data goes. A much smaller merge may interrupt a running one, so the
- * layers stay few during a merge that takes hours.
+ * Chooses the merges and runs them. Sorted runs of about one size are merged when there are enough
+ * of them, so a version is written about once for each sixfold growth. All sorted runs are merged
+ * once in a period, which is when expired data is deleted. A much smaller merge may interrupt a
+ * running one, so the sorted runs stay few during a merge that takes hours.
  */
 final class Merges {
     private static final int INPUTS_MIN = 6;
     private static final int INPUTS_MAX = 12;
 
-    /** A merged layer is at least so many times as large as its largest input. */
+    /** A merged sorted run is at least this many times as large as its largest input. */
     private static final int GROWTH_MIN = 4;
 
-    /** With so many layers outside of merges, the smallest are merged whatever their sizes. */
+    /**
+     * With this many sorted runs outside of merges, the smallest are merged whatever their sizes.
+     */
     private static final int IDLE_SORTED_RUNS_HIGH = 24;
 
-    /** With so many, folds wait. */
+    /** With this many idle sorted runs, the compaction of log objects waits. */
     private static final int IDLE_SORTED_RUNS_MAX = 40;
 
     private static final int RUNNING_MAX = 3;
 
-    /** A merge may interrupt one that is so many times as large. */
+    /** A merge may interrupt one that is this many times as large. */
     private static final int INTERRUPT_FACTOR = 16;
 
-    /** On average, merges of all layers write no more than this. */
+    /** On average, merges of all sorted runs write no more than this. */
     private static final long FULL_MERGE_BYTES_PER_SECOND = 1 << 20;
 
-    /** A layer of this size lives long enough to be compressed thoroughly. */
+    /** A sorted run of this size lives long enough to be compressed thoroughly. */
     private static final long LASTING_BYTES = 1 << 30;
 
     private final Epoch epoch;
@@ -51,10 +53,10 @@ final class Merges {
     private final DeletionQueue deletions;
     private final SizeBound sizeBound;
 
-    /** The last is the smallest, and the one that advances. */
+    /** The running merges. The last is the smallest, and only it advances. */
     private final List<Merge> running = new ArrayList<>();
 
-    /** The merge that the bound of size waits for. */
+    /** The merge that the size bound waits for. */
     private @Nullable Merge urgent;
 
     private final ObjectCheck check;
@@ -77,7 +79,7 @@ final class Merges {
         return running.stream().anyMatch(merge -> merge.id().equals(sortedRun));
     }
 
-    /** Returns how many steps the merges get for each fold. */
+    /** Returns how many steps the merges get for each compaction. */
     int stepsPerCompaction() {
         return 2 + idleSortedRuns().size() / 2;
     }
@@ -86,7 +88,7 @@ final class Merges {
         return idleSortedRuns().size() >= IDLE_SORTED_RUNS_MAX;
     }
 
-    /** Returns the layers that no merge reads, the smallest first. */
+    /** Returns the sorted runs that no merge reads, the smallest first. */
     private List<SortedRun> idleSortedRuns() {
         Set<SortedRun.Id> busy = new HashSet<>();
         running.forEach(merge -> merge.inputs().forEach(sortedRun -> busy.add(sortedRun.id())));
@@ -120,7 +122,8 @@ final class Merges {
     }
 
     /**
-     * A merge passes over lost keys, so it must not go on when a part has been damaged or put back.
+     * Returns whether a file of a merge's inputs has been damaged or restored. A merge skips lost
+     * keys, so it must then be aborted.
      */
     private boolean isOutdated(Merge merge) {
         List<SortedRun> present = draft.mergeable();
@@ -179,7 +182,9 @@ final class Merges {
                         .anyMatch(sortedRun -> sortedRun.files().getFirst().tables().isEmpty());
     }
 
-    /** Returns the smallest layers that are worth a merge, or none. Tiny ones count as equal. */
+    /**
+     * Returns the smallest sorted runs that are worth a merge, or none. Tiny ones count as equal.
+     */
     private List<SortedRun> tierOf(List<SortedRun> idle) {
         long tinyBytes = options.fileBytes() / INTERRUPT_FACTOR;
         for (int end = INPUTS_MIN; end <= idle.size(); end++) {

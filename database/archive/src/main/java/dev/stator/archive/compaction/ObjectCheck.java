@@ -20,23 +20,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every object of the manifest, one in each step. A layer is read when half a period has
- * passed since it was last read, at a rate at which all layers take the other half. On demand, and
- * when damage is found, all are read at once. Damaged parts are read again every few seconds, since
- * they may be back.
+ * Reads every object of the manifest, one in each step. A sorted run is read when half a period has
+ * passed since it was last read, at a rate at which all sorted runs take the other half. On
+ * request, and when damage is found, all are read at once. Damaged run files are read again every
+ * few seconds, since an operator may have restored them.
  */
 final class ObjectCheck {
     private static final double BYTES_PER_MICRO_MIN = 1;
 
     private static final long RECHECK_MICROS = TimeUnit.SECONDS.toMicros(5);
 
-    /** Damaged parts are checked again at 100 KB a second at most. */
+    /** Damaged run files are checked again at 100 KB a second at most. */
     private static final long RECHECK_MICROS_PER_BYTE = 10;
 
-    /** What a request for a missing object counts for. */
+    /** The bytes that a request for a missing object counts as. */
     private static final int REQUEST_BYTES = 10_000;
 
-    /** Once a part has changed, a step reads so many, since each step then publishes a manifest. */
+    /**
+     * The most files that a step reads once a file's state has changed, since each such step
+     * publishes a manifest.
+     */
     private static final int CHANGED_FILES_MAX = 16;
 
     private final Epoch epoch;
@@ -46,15 +49,15 @@ final class ObjectCheck {
     private long request;
     private long servedRequest;
 
-    /** The layers that the demand still waits for. */
+    /** The sorted runs that the request still waits for. */
     private final Set<SortedRun.Id> requested = new HashSet<>();
 
     private boolean isManifestRequested;
 
-    /** The indexes of the parts that nobody is known to have read. The map is never iterated. */
+    /** The indexes of the run files that may never have been read. The map is never iterated. */
     private final Map<SortedRun.Id, BitSet> unread = new HashMap<>();
 
-    /** The layer that is being read, the index of its next part, and when that began. */
+    /** The sorted run that is being read, the index of its next run file, and when that began. */
     private SortedRun.@Nullable Id current;
 
     private int nextFile;
@@ -62,7 +65,7 @@ final class ObjectCheck {
     private long lastReadMicros;
     private long pauseMicros;
 
-    /** The damaged parts that the present round has not read again yet. */
+    /** The damaged run files that the current round has not read again yet. */
     private final Deque<FileIndex> rechecks = new ArrayDeque<>();
 
     private long recheckedMicros;
@@ -82,7 +85,7 @@ final class ObjectCheck {
         }
     }
 
-    /** Returns whether the part at an index has been read since it was written. */
+    /** Returns whether the run file at an index has been read since it was written. */
     boolean wasRead(SortedRun sortedRun, int index) {
         BitSet files = unread.get(sortedRun.id());
         return files == null || !files.get(index);
@@ -110,7 +113,10 @@ final class ObjectCheck {
         current = null;
     }
 
-    /** The merged layer may have parts that are older than the demand. */
+    /**
+     * Passes a pending request on to a merge's result, which may have files that are older than the
+     * request.
+     */
     void merged(Merge merge) {
         if (merge.inputs().stream().anyMatch(input -> requested.contains(input.id()))) {
             requested.add(merge.id());
@@ -178,10 +184,7 @@ final class ObjectCheck {
         pauseMicros = (long) (file.sizeBytes() / rate);
     }
 
-    /**
-     * Checks the part of which a read has failed, and returns whether the draft has learned
-     * something.
-     */
+    /** Checks a run file whose read has failed, and returns whether the draft has changed. */
     boolean checkFailedFile(String name) throws IOException {
         for (SortedRun sortedRun : List.copyOf(draft.sortedRuns())) {
             for (int i = 0; i < sortedRun.files().size(); i++) {
@@ -194,7 +197,7 @@ final class ObjectCheck {
         return draft.isChanged();
     }
 
-    /** Reads the part at an index, and gives the draft what is wrong with it. */
+    /** Reads the run file at an index, and records the result in the draft. */
     void check(SortedRun sortedRun, int index) throws IOException {
         Optional<Damage> known = sortedRun.files().get(index).damage();
         Optional<Damage> damage = RunFileCheck.damageOf(epoch, sortedRun, index);
@@ -242,8 +245,8 @@ final class ObjectCheck {
     }
 
     /**
-     * Returns whether the latest manifest reads well. The draft has all that it had, so its
-     * successor repairs any damage.
+     * Returns whether the latest manifest is readable. The draft has all its content, so the next
+     * manifest repairs any damage.
      */
     boolean checkManifest() throws IOException {
         try {

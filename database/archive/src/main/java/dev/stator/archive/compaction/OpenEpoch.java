@@ -22,18 +22,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An archivist's work on an epoch whose latest manifest it has read. Each step runs one task and
- * then publishes the draft if that has changed.
+ * Runs the archiver's tasks on an epoch whose latest manifest it has read. Each step runs one task,
+ * and then publishes the draft if it has changed. Nothing is written before auto-admin has
+ * confirmed its claim.
  *
- * <p>A large manifest costs the sections that it stores, and is followed by a pause in proportion.
- * The tasks go on meanwhile, and the next manifest has all their changes. Only then does the {@link
- * DeletionQueue} delete what they replaced.
+ * <p>A manifest whose creation fails is retried unchanged, and no task runs meanwhile. If another
+ * archiver has published first, this one is <i>overtaken</i>, and its draft is discarded.
+ *
+ * <p>A large manifest is followed by a pause in proportion to the sections that it stores. The
+ * tasks continue meanwhile, and the next manifest has all their changes. The {@link DeletionQueue}
+ * deletes a replaced object only after that manifest is published.
  */
 final class OpenEpoch {
-    /** An idle epoch publishes too, so that its tables expire and others see that it lives. */
+    /**
+     * An idle epoch publishes this often, so that its tables expire and other epochs see that it is
+     * in use.
+     */
     private static final long IDLE_MICROS_MAX = TimeUnit.HOURS.toMicros(1);
 
-    /** A reader may need all sections of a manifest, so they get so many times a layer's grace. */
+    /**
+     * The grace period of a manifest's chunks, as a multiple of a sorted run's. A reader may need
+     * all sections.
+     */
     private static final int CHUNK_GRACES = 6;
 
     /** The tasks take turns in this order. */
@@ -65,7 +75,7 @@ final class OpenEpoch {
     private final TaskRetry surveying = new TaskRetry();
     private final Map<Task, TaskRetry> retries = new TreeMap<>();
 
-    /** The pieces of the manifests that are kept, the latest last. */
+    /** The chunks of the manifests that are kept, the latest last. */
     private final Deque<List<String>> chunks = new ArrayDeque<>();
 
     private PublishedManifest published;
@@ -73,10 +83,16 @@ final class OpenEpoch {
     /** The manifest whose creation has no answer yet. */
     private @Nullable Proposal proposed;
 
-    /** Zero until this tenure has published, and while the manifests are small. */
+    /**
+     * The pause after the latest manifest. It is zero until this term has published, and while
+     * manifests are small.
+     */
     private long pauseMicros;
 
-    /** Negative until the step after a publication, whose own time is no part of the pause. */
+    /**
+     * How much of the pause has passed. It is negative until the step after a publication, whose
+     * own duration does not count.
+     */
     private long pausedMicros;
 
     private long checkServed;
@@ -108,13 +124,13 @@ final class OpenEpoch {
         if (latest.head().number() != draft.number()
                 || latest.sortedRuns().stream()
                         .anyMatch(sortedRun -> sortedRun.checkedMicros() == 0)) {
-            // A damaged manifest may have had layers deleted, and version 1 only marks damaged
-            // ones.
+            // A damaged manifest may have caused sorted runs to be deleted, and version 1 only
+            // flags damaged runs.
             check.requestAll();
         }
     }
 
-    /** Returns whether another archivist has published, so that this draft is void. */
+    /** Returns whether another archiver has published, so that this draft is void. */
     boolean isOvertaken() {
         return isOvertaken;
     }
@@ -176,7 +192,8 @@ final class OpenEpoch {
     }
 
     private boolean runNextTask(long nowMicros) {
-        // A task that fails may have changed the draft, which must be whole before the next.
+        // A task that fails may have changed the draft, which must be consistent before the next
+        // task runs.
         for (int tried = 0; tried < turns.size() && !draft.isChanged(); tried++) {
             Task task = turns.element();
             boolean hasWorked =
@@ -204,7 +221,7 @@ final class OpenEpoch {
         };
     }
 
-    /** Returns false if another archivist has published first. */
+    /** Returns false if another archiver has published first. */
     private boolean publish(boolean pauses) throws IOException {
         while (proposed != null || !draft.isPublished()) {
             if (proposed == null) {
@@ -231,7 +248,7 @@ final class OpenEpoch {
         return true;
     }
 
-    /** Gives the trash the manifest below the kept ones, with the pieces that only it has. */
+    /** Queues the manifest before the kept ones for deletion, with the chunks that only it uses. */
     private void discardBefore(Manifest latest) {
         long replaced = latest.head().number() - Manifests.KEPT;
         if (replaced > 0) {

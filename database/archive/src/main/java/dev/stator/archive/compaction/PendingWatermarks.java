@@ -17,8 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a new draft the marks that its manifest has folded, and that still waited for their
- * sections' turns; see {@link DraftSections}. The {@link DeletionQueue} has kept their log objects.
+ * Restores to a new draft the watermarks that were compacted, but that no section has stored yet;
+ * see {@link DraftSections}. It reads them from their log objects, which the {@link DeletionQueue}
+ * has kept.
  */
 final class PendingWatermarks {
     private final Epoch epoch;
@@ -40,7 +41,7 @@ final class PendingWatermarks {
         return listedUpTo == null && unread.isEmpty();
     }
 
-    /** Lists a page or reads an object. It can be repeated. */
+    /** Lists a page or reads an object. It can be retried. */
     void step() throws IOException {
         if (!unread.isEmpty()) {
             readOrSkip(unread.element());
@@ -70,8 +71,8 @@ final class PendingWatermarks {
     }
 
     /**
-     * Nothing else runs meanwhile, so an object that stays bad is left out. Without its marks, the
-     * windows of idle tables only end a little earlier.
+     * Reads an object, or skips it if it stays bad, since nothing else runs meanwhile. Without its
+     * watermarks, the recovery windows of idle tables only end a little earlier.
      */
     private void readOrSkip(LogObjectName name) throws IOException {
         for (int reads = 1; ; reads++) {
@@ -80,7 +81,7 @@ final class PendingWatermarks {
                 return;
             } catch (IOException e) {
                 if (reads == Epoch.READS) {
-                    // The listing fails while the store is away.
+                    // The listing fails while the store is down.
                     if (!epoch.store().list(name.toString(), "", 1).isEmpty()) {
                         draft.addFinding(
                                 Kind.OBJECT_ALTERED,

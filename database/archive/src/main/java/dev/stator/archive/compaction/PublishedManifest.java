@@ -27,20 +27,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What auto-admin is told of the latest manifest. */
+/** The summary of the latest manifest that the archiver reports to auto-admin. */
 final class PublishedManifest {
     /** The reports that {@link #isAheadOf} has passed. The map is never iterated. */
     private final Map<NodeId, ConfirmedUploads> notAhead = new HashMap<>();
 
-    /** Has no tables, which would take much of the heap. */
+    /** The manifest without its tables, which would take much of the heap. */
     private final Manifest manifest;
 
     private final ArchiveStatus.Manifest summary;
 
-    /** By their first tables. */
+    /** The sections by their first tables. */
     private final NavigableMap<TableId, PublishedTables> sections = new TreeMap<>();
 
-    /** The later manifests of the tenure change it, while auto-admin reads it. */
+    /**
+     * The LSN that each group's archived log has reached. Later manifests of the term update the
+     * map while auto-admin reads it.
+     */
     private final Map<GroupId, Long> compactedLsns;
 
     private final RestorableSpans spans;
@@ -48,8 +51,10 @@ final class PublishedManifest {
     private List<Window> shown = List.of();
 
     /**
-     * @param progress those of the draft from which the manifest was made
-     * @param before has the sections whose tables the manifest lacks; null if it has all
+     * Summarizes a manifest.
+     *
+     * @param progress how far each table is archived, from the manifest's draft
+     * @param before supplies the sections whose tables the manifest lacks; null if it has all
      */
     PublishedManifest(
             Manifest manifest,
@@ -140,7 +145,7 @@ final class PublishedManifest {
 
     /**
      * Returns whether the manifest has objects that a node's directory has not written. Within the
-     * node's present run that shows only that its report is old.
+     * node's present incarnation, that shows only that its report is old.
      */
     boolean isAheadOf(List<ConfirmedUploads> nodes) {
         for (ConfirmedUploads node : nodes) {
@@ -160,7 +165,9 @@ final class PublishedManifest {
         return false;
     }
 
-    /** The window of a table that waits for a base ends in an open gap. */
+    /**
+     * Returns the recovery windows. That of a table that waits for a full copy ends in an open gap.
+     */
     List<Window> windows(Set<TableId> waitForFullCopies) {
         if (!waitForFullCopies.equals(stalled)) {
             List<Window> all = new ArrayList<>();

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What auto-admin is told of the tables of one section, or of a manifest without sections. See
- * {@link RestorableSpans} for the fields, which do not change once it is made.
+ * What the archiver reports to auto-admin about the tables of one section, or of a manifest without
+ * sections. {@link RestorableSpans} describes the fields, which do not change after construction.
  */
 final class PublishedTables {
     final List<Window> windows = new ArrayList<>();
@@ -35,8 +35,10 @@ final class PublishedTables {
     final long writesDigest;
 
     /**
-     * @param allProgress those of the draft from which the manifest was made
-     * @param compactedLsns gets those of the tables' groups
+     * Summarizes some tables of a manifest.
+     *
+     * @param allProgress how far each table is archived, from the manifest's draft
+     * @param compactedLsns receives the LSNs of the tables' groups
      */
     PublishedTables(
             Manifest manifest,
@@ -65,7 +67,8 @@ final class PublishedTables {
         long earliestMicros =
                 Math.min(head.publishedMicros(), head.retentionMicros())
                         - table.retention().periodMicros();
-        // A system backup needs a moment, even if an outage has outlasted the table's period.
+        // A system backup needs a point in time, even if an outage has outlasted the table's
+        // period.
         boolean isKept = table.retention().endedMicros() != 0 && !table.pins().isEmpty();
         if (isKept && table.window(earliestMicros).isEmpty()) {
             earliestMicros = 0;
@@ -92,7 +95,7 @@ final class PublishedTables {
         }
     }
 
-    /** Returns the first moment that may need a layer which version 1 has marked as damaged. */
+    /** Returns the first time that may need a sorted run which version 1 has marked as damaged. */
     private static long unreadFrom(Manifest manifest, TableId table) {
         return manifest.sortedRuns().stream()
                 .filter(sortedRun -> sortedRun.checkedMicros() == 0)

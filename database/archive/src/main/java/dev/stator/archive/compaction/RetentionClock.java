@@ -4,11 +4,12 @@ import dev.stator.model.table.PointInTimeRecovery;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time by which things expire. It follows the wall clock at twice the rate of the monotonic
- * clock at most, so no jump advances it. Each manifest stores it, so no restart does either.
+ * The time by which archived data expires. It follows the wall clock at twice the rate of the
+ * monotonic clock at most, so no jump advances it. Each manifest stores it, so no restart does
+ * either.
  */
 final class RetentionClock {
-    /** A wall clock that has stayed below this time for so long is taken to be right. */
+    /** A wall clock that has stayed below this time for this long is taken to be right. */
     private static final long BEHIND_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
 
     /** Whatever is older than a reading of this age has expired, even if the reading was wrong. */
@@ -23,6 +24,8 @@ final class RetentionClock {
     private long readingAgeMicros;
 
     /**
+     * Starts at a stored time.
+     *
      * @param micros zero in a new epoch, which begins with the wall clock
      */
     RetentionClock(long micros) {
@@ -35,7 +38,9 @@ final class RetentionClock {
     }
 
     /**
-     * @param passedMicros since the last tick, by the monotonic clock
+     * Advances the time.
+     *
+     * @param passedMicros the time since the last tick, by the monotonic clock
      */
     void tick(long wallMicros, long passedMicros) {
         long reachableMicros = micros + RATE_MAX * passedMicros;

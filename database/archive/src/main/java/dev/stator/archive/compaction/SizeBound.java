@@ -7,26 +7,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps the layers below half of the bound of size, since a merge writes before it deletes. Above
- * that it shortens all windows, more with each merge that leaves too much, and at last gives up
- * tables. Pins stay in any case. A pinned table loses its window only beyond the whole bound.
+ * Keeps the sorted runs below half of the size bound, since a merge writes before it deletes. Above
+ * that it shortens all recovery windows, more with each merge that leaves too much, and at last
+ * gives up tables. Pins stay in any case. A pinned table loses its recovery window only beyond the
+ * whole bound.
  */
 final class SizeBound {
-    /** What each round leaves of a window. */
+    /** The fraction of each recovery window that each round keeps. */
     private static final List<Double> SHARES = List.of(0.5, 0.125, 0.0);
 
     private final DraftManifest draft;
     private final long boundBytes;
 
-    /** How many shares have been tried since the layers were small enough. */
+    /** How many shares have been tried since the sorted runs were small enough. */
     private int round;
 
     private boolean isMergeDue;
 
-    /** Set where pins leave nothing to drop, so that merges do not repeat in vain. */
+    /**
+     * The size that is tolerated while pins leave nothing to drop, so that useless merges are not
+     * repeated.
+     */
     private long toleratedBytes;
 
-    /** How many pins there were then. With fewer, a merge may drop more. */
+    /** The number of pins when that size was set. With fewer, a merge may drop more. */
     private int toleratedPins;
 
     SizeBound(DraftManifest draft, long boundBytes) {
@@ -34,7 +38,7 @@ final class SizeBound {
         this.boundBytes = boundBytes;
     }
 
-    /** Returns whether a merge of all layers must run at once. */
+    /** Returns whether a merge of all sorted runs must run at once. */
     boolean needsMerge() {
         if (toleratedBytes > 0 && draft.pinCount() < toleratedPins) {
             toleratedBytes = 0;
@@ -60,9 +64,9 @@ final class SizeBound {
     }
 
     /**
-     * A merge of all layers has ended.
+     * Handles the end of a merge of all sorted runs.
      *
-     * @param keptBytes the weight of each table in its layer
+     * @param keptBytes each table's size in the result
      */
     void merged(long sizeBytes, Map<TableId, Long> keptBytes) {
         boolean wasDue = isMergeDue;
@@ -119,7 +123,10 @@ final class SizeBound {
         return true;
     }
 
-    /** Spares the tables whose pins wait for their moments. Returns whether there was another. */
+    /**
+     * Gives up the pinned tables, except those whose pins are not reached yet. Returns whether it
+     * has given one up.
+     */
     private boolean giveUpPinned() {
         List<DraftTable> pinned =
                 draft.tables().stream()

@@ -3,7 +3,7 @@ package dev.stator.archive.compaction;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** Repeats one kind of work after the store has failed, with a pause, and keeps the last error. */
+/** Retries one task after the object store has failed, with a pause, and keeps the last error. */
 final class TaskRetry {
     private static final long PAUSE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 

@@ -18,15 +18,18 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * An epoch's store, in which an object counts as damaged once a read of it has failed for five
- * minutes while manifests could be read. Only a read is such proof: a store that refuses all reads
- * may still list and create. A wrong key, a refused access and a timeout do not count, since the
- * object is sound once the operator has removed their cause.
+ * Wraps an epoch's object store, and reports an object as damaged once its reads have failed for
+ * five minutes while manifests were readable. Only a read shows that the store works: one that
+ * refuses all reads may still list and create. A wrong key, a refused access and a timeout do not
+ * count, since the object is intact once the operator has removed their cause.
  */
 public final class UnreadableObjects implements ObjectStore {
     private static final long STRIKE_MICROS = TimeUnit.SECONDS.toMicros(30);
 
-    /** Strikes are counted, so that a clock that jumps does not shorten the wait. */
+    /**
+     * The failures in a row after which an object is damaged. They are counted, so that a clock
+     * that jumps does not shorten the wait.
+     */
     private static final int STRIKES_MAX = 10;
 
     private static final int FAILURES_MAX = 2048;
@@ -37,7 +40,7 @@ public final class UnreadableObjects implements ObjectStore {
     private final LongSupplier clockMicros;
     private final SequencedMap<ReadPosition, Failure> failures = new LinkedHashMap<>();
 
-    /** A bad sector fails only the reads that touch it. */
+    /** Where a read begins. A bad sector fails only the reads that touch it. */
     private record ReadPosition(String name, long offset) {}
 
     private record Failure(int strikes, long lastMicros) {}
@@ -84,7 +87,7 @@ public final class UnreadableObjects implements ObjectStore {
         }
     }
 
-    /** Returns what the failed read of an object becomes once that counts as damaged. */
+    /** Returns the exception for an unreadable object that now counts as damaged. */
     public static DamagedObjectException damage(String name, IOException failure) {
         return new DamagedObjectException(
                 name, "it has been unreadable for minutes: " + failure.getMessage());

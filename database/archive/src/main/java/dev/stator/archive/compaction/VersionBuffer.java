@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Gathers the versions of one fold, and writes them as a layer. */
+/** Gathers the versions of one compaction, and writes them as a sorted run. */
 final class VersionBuffer {
     /** What the heap needs for a version besides its key and its item. */
     private static final int OVERHEAD_BYTES = 128;
 
-    /** Table and hash decide nearly every comparison without a look at the key. */
+    /**
+     * A buffered version. Table and hash decide nearly every comparison without reading the key.
+     */
     private record Row(
             long table, long hash, Bytes key, long rank, long timestampMicros, Bytes item) {}
 
@@ -27,7 +29,7 @@ final class VersionBuffer {
         return sizeBytes;
     }
 
-    /** Of two versions of one key in the list, the later one counts. */
+    /** Adds versions of one rank. If the list has a key twice, the later version wins. */
     void add(TableId table, long rank, List<ItemVersion> versions) {
         for (int i = versions.size() - 1; i >= 0; i--) {
             ItemVersion version = versions.get(i);

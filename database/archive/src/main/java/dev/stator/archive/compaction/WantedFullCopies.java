@@ -16,8 +16,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which groups need a base. A hole is given time for another replica's upload. That time
- * runs only as far as the fold has come, so a backlog of log objects causes no base.
+ * Decides which groups need a full copy. A hole first gets time to be filled by another replica's
+ * upload. That time advances only as far as compaction has come, so a backlog of log objects causes
+ * no full copy.
  */
 final class WantedFullCopies {
     private final DraftManifest draft;
@@ -27,7 +28,7 @@ final class WantedFullCopies {
     private List<ConfirmedUploads> awaited = List.of();
     private long awaitedMicros;
 
-    /** All that was vouched for at this time is folded. */
+    /** All log objects that were confirmed at this time are compacted. */
     private long compactedMicros;
 
     private List<GroupId> groups = List.of();
@@ -43,7 +44,7 @@ final class WantedFullCopies {
         return groups;
     }
 
-    /** Returns the tables whose windows cannot grow before a base has come. */
+    /** Returns the tables whose recovery windows cannot grow before a full copy has come. */
     Set<TableId> stalledTables() {
         return stalledTables;
     }
@@ -77,7 +78,7 @@ final class WantedFullCopies {
         stalledTables = stalled;
     }
 
-    /** Such a table needs no base until it changes. */
+    /** Returns whether a table needs no full copy until it changes. */
     private static boolean isComplete(DraftTable table, ArchiveAssignment.@Nullable Table named) {
         return table.logs().stream().noneMatch(DraftLog::hasHole)
                 && (named == null
@@ -95,7 +96,7 @@ final class WantedFullCopies {
         List<Partition> lacking = new ArrayList<>();
         for (Partition partition : partitions) {
             DraftLog log = table.find(partition.group());
-            // A log from the first entry on lacks only a mark, which tells its range.
+            // A log from the first entry on lacks only a watermark, which supplies its key range.
             if (log == null || (!log.hasSpan() && (log.reachedLsn() == 0 || hasWaited(log)))) {
                 lacking.add(partition);
             }

@@ -24,27 +24,36 @@ import java.util.stream.Stream;
 
 /**
  * Keeps wrong clocks from making a restore wrong; docs/adr/clocks.md has the rule, and Clocks.tla
- * its model. It never decides which clock was right.
+ * its model. A restore selects versions by timestamp, so a clock that jumps could add later writes
+ * to it or hide earlier ones. This class never decides which clock was right. It refuses the
+ * affected times, as gaps:
  *
  * <ul>
- *   <li>The interval that a leader has recorded is refused.
- *   <li>Where time goes back in a group's log, or this node's clock lies below the settled time,
- *       the moments that come twice are refused.
- *   <li>A mark whose clock is not below the settled time ends these gaps. All entries up to it were
- *       made before it, so they count from its time on, whatever their timestamps are.
+ *   <li>An interval that a leader has recorded as uncertain is refused.
+ *   <li>If time goes back in a group's log, or this node's clock is below the closed timestamp, the
+ *       times that occur twice are refused.
+ *   <li>A watermark whose clock is not below the closed timestamp ends these gaps. All entries up
+ *       to it were written before it, so they are visible from its time on, whatever their
+ *       timestamps are.
  * </ul>
  *
- * <p>A group's settled time only rises, unless an operator has confirmed the clock. No version
- * counts at or below the settled time of the marks before its entry.
+ * <p>Two invariants hold. A group's closed timestamp only rises, unless an operator has confirmed
+ * the clock. No version is visible at or below the closed timestamp of the watermarks before its
+ * entry.
  */
 final class WrongClocks {
-    /** A transaction's timestamp may be so far ahead, and a leader keeps a promise that is. */
+    /**
+     * How far a time may be ahead of this node's clock. A transaction's timestamp may be this far
+     * ahead, and a leader keeps a closed timestamp that is.
+     */
     private static final long AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
-    /** An older mark says nothing about its leader's present clock. */
+    /** An older watermark says nothing about its leader's present clock. */
     private static final long WATERMARK_AGE_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
 
-    /** A new group lacks what so many of its table's groups know, the oldest. */
+    /**
+     * How many of a table's groups, the oldest, are consulted for what a new group does not know.
+     */
     private static final int SIBLINGS_MAX = 64;
 
     private final DraftManifest draft;
@@ -54,15 +63,16 @@ final class WrongClocks {
         this.draft = draft;
     }
 
-    /** Takes when an operator has said that the clocks are right. */
+    /** Records when an operator has confirmed that the clocks are right. */
     void confirm(long micros) {
         confirmedMicros = micros;
     }
 
-    // ---- Entries and bases
+    // ---- Entries and full copies
 
     /**
-     * Returns a new entry's versions. They lie above the settled time, so they change no moment.
+     * Returns a new entry's versions, with timestamps above the closed timestamp, so that they
+     * change no restorable time.
      */
     List<ItemVersion> take(DraftTable table, DraftLog log, ArchiveRecord.Entry entry) {
         takeUncertainty(table, log, entry);
@@ -114,7 +124,7 @@ final class WrongClocks {
         TimeRecord.UncertainInterval uncertainty = record.timeRecord().uncertainty();
         long from = uncertainty.fromMicros();
         if (uncertainty.isSkipped()) {
-            // Only the marks before an entry show which times the group had lived through by then.
+            // Only the watermarks before an entry show which times the group had passed by then.
             long closedMicros =
                     log.closedMicros(
                             record.lsn() - (record instanceof ArchiveRecord.Watermark ? 0 : 1));
@@ -129,11 +139,11 @@ final class WrongClocks {
         refuse(table, log, record.lsn(), new Gap(from, uncertainty.toMicros()));
     }
 
-    // ---- Marks
+    // ---- Watermarks
 
     /**
-     * Returns whether a mark only prolongs a span that has all changes of its group, with a clock
-     * that goes on.
+     * Returns whether a watermark only extends a span that has all changes of its group, and its
+     * clock has not gone back.
      */
     boolean isRoutine(DraftLog log, ArchiveRecord.Watermark watermark) {
         Reading last = log.clock().watermark();
@@ -150,7 +160,10 @@ final class WrongClocks {
                 && !log.clock().refusesAny(new Gap(last.micros() + 1, Gap.OPEN));
     }
 
-    /** This clock stands in for that of a leader that does not tell its own. */
+    /**
+     * Returns the leader's clock at a watermark. This node's clock replaces it in a recent
+     * watermark that has none.
+     */
     private long clockOf(ArchiveRecord.Watermark watermark) {
         return watermark.timeRecord().isPresent()
                         || draft.isLast()
@@ -159,7 +172,7 @@ final class WrongClocks {
                 : draft.nowMicros();
     }
 
-    /** Takes a mark, unless this clock or a later mark shows that it is ahead. */
+    /** Takes a watermark, unless this clock or a later watermark shows that it is ahead. */
     void take(DraftTable table, DraftLog log, ArchiveRecord.Watermark watermark) {
         GroupClock clock = log.clock();
         boolean isLatest = watermark.lsn() >= clock.watermark().lsn();
@@ -177,7 +190,10 @@ final class WrongClocks {
         log.add(new ArchivedLog.Watermark(watermark.lsn(), watermark.closedMicros()));
     }
 
-    /** Takes only the doubt of a mark out of turn, whose clock would seem to have gone back. */
+    /**
+     * Takes only the uncertain interval of a watermark that is read out of order, since its clock
+     * would seem to have gone back.
+     */
     void takeLate(ArchiveRecord.Watermark watermark) {
         DraftTable table = draft.table(watermark.table());
         if (table != null && !watermark.timeRecord().uncertainty().isEmpty()) {
@@ -185,12 +201,15 @@ final class WrongClocks {
         }
     }
 
-    /** Runs before a manifest stores a table. An entry may have come after its mark. */
+    /** Runs before a manifest stores a table. An entry may have come after its watermark. */
     void finish(DraftTable table) {
         table.logs().forEach(log -> review(table, log));
     }
 
-    /** Holds the times of a group's log against this node's clock, and against its last mark. */
+    /**
+     * Compares the times in a group's log with this node's clock, and with the group's last
+     * watermark.
+     */
     private void review(DraftTable table, DraftLog log) {
         GroupClock clock = log.clock();
         Reading watermark = clock.watermark();
@@ -232,14 +251,15 @@ final class WrongClocks {
     }
 
     /**
-     * The clock is behind now, or was ahead. After a long jump all earlier moments are refused.
-     * They come back if the clock leaves the past as suddenly, and stay refused if it runs through
-     * it.
+     * Handles a closed timestamp in the future: the clock is behind now, or was ahead. After a long
+     * jump all earlier times are refused. They return if the clock jumps forward again, and stay
+     * refused if it runs through them.
      */
     private void reviewSetBack(DraftTable table, DraftLog log, long closedMicros) {
         GroupClock clock = log.clock();
         Reading watermark = clock.watermark();
-        // Nobody can confirm the clock of a lost cluster, whose last writes would be out of reach.
+        // No operator can confirm the clock of a lost cluster, whose last writes could otherwise
+        // not be restored.
         boolean isConfirmed =
                 draft.isLast()
                         || (confirmedMicros != 0
@@ -269,7 +289,7 @@ final class WrongClocks {
         if (rewinds) {
             Invariants.check(
                     clock.refusesAny(new Gap(micros, micros)),
-                    "a settled time is taken back only where it is refused",
+                    "a closed timestamp is taken back only where it is refused",
                     log.group(),
                     micros);
             table.rewindWatermarks(log, micros, draft.nowMicros());
@@ -321,7 +341,10 @@ final class WrongClocks {
         log.clock().refuse(new Refusal(lsn, gap));
     }
 
-    /** Even beside another, a gap is news if it has no end, or begins well before that one. */
+    /**
+     * Returns the times that a known gap must overlap for this gap to go unreported. So a gap is
+     * reported if it is the first open one, or begins well before the others.
+     */
     private static Gap reportableRangeOf(Gap gap) {
         return gap.toMicros() == Gap.OPEN
                 ? new Gap(Gap.OPEN, Gap.OPEN)
@@ -331,7 +354,8 @@ final class WrongClocks {
     }
 
     /**
-     * Returns whether a gap with an end has a moment. It then begins where the clock went wrong.
+     * Returns whether a gap with an end contains a time. Such a gap begins where the clock went
+     * wrong.
      */
     private static boolean isRecorded(DraftTable table, DraftLog first, long micros) {
         return Stream.concat(Stream.of(first), table.logs().stream().limit(SIBLINGS_MAX))

@@ -1,4 +1,7 @@
-/** The archivist: folds log objects into layers, merges and checks them, and deletes the old. */
+/**
+ * The archiver: compacts log objects into sorted runs, merges and checks these, and deletes what
+ * has expired.
+ */
 @NullMarked
 package dev.stator.archive.compaction;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The objects of one bucket. Every call blocks. A {@link BucketException} ends the job; after any
- * other {@link IOException} the call can be repeated.
+ * other {@link IOException} the call can be retried.
  *
  * <p>Unlike the archive's store, a bucket has objects of other programs: they have any name and any
  * size, and may be replaced.
@@ -18,7 +18,7 @@ public interface Bucket {
     int LIST_MAX = 1_000;
 
     /**
-     * An object as a list shows it.
+     * An object as a listing shows it.
      *
      * @param version changes when the object is replaced
      */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks a bucket again before one answer fails a job, hides an object or confirms a write. */
+/** Wraps a bucket so that no single answer fails a job, hides an object or confirms a write. */
 record ConfirmingBucket(Bucket bucket) implements Bucket {
     private static final int ATTEMPTS_MAX = 3;
 
@@ -27,8 +27,8 @@ record ConfirmingBucket(Bucket bucket) implements Bucket {
     }
 
     /**
-     * A list has no checksum. Where two differ, the third one holds, since the bucket may be
-     * changing.
+     * Runs a listing twice, since it has no checksum. If the results differ, a third one decides,
+     * since the bucket may be changing.
      */
     private static <T> T confirmed(Call<T> call) throws IOException {
         T first = withRetries(call);

@@ -27,11 +27,11 @@ import java.util.regex.Pattern;
 
 /**
  * The objects of one export. A data file's name has its number, its count of records and its
- * checksum. So the manifest follows from a list of the bucket, a checkpoint needs no entry for each
- * file, and the late write of a deposed worker replaces a file by the same bytes.
+ * checksum. So the manifest follows from a listing of the bucket, a checkpoint needs no entry for
+ * each file, and the late write of a deposed worker replaces a file by the same bytes.
  */
 final class ExportFiles {
-    /** As many as an import reads. */
+    /** The most data files, which is as many as an import reads. */
     static final int FILES_MAX = 50_000;
 
     private static final Pattern DATA_FILE =
@@ -79,6 +79,8 @@ final class ExportFiles {
     }
 
     /**
+     * Writes a data file.
+     *
      * @param number counts from 1
      */
     void writeData(long number, long records, byte[] compressed) throws IOException {
@@ -151,8 +153,8 @@ final class ExportFiles {
     }
 
     /**
-     * Workers whose libraries compress differently may have left two files of one number. Either
-     * will do.
+     * Lists the data files. Workers whose libraries compress differently may have left two files
+     * with one number, and either is valid.
      */
     private List<ExportLayout.FileEntry> listData(long count) throws IOException {
         List<ExportLayout.FileEntry> files = new ArrayList<>();

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records of an export, in the order of their keys. An incremental export compares the table at
- * its two moments, so it needs no old images in the log.
+ * its two times, so it needs no old images in the log.
  */
 final class ExportRecords {
     /**
-     * What one key comes to.
+     * The result for one key.
      *
      * @param record empty if the item is unchanged or filtered out
      * @param readBytes the size of the images that were read
@@ -65,8 +65,8 @@ final class ExportRecords {
     }
 
     /**
-     * Returns what the next key comes to, or null behind the last one. A failed call can be
-     * repeated.
+     * Returns the result for the next key, or null after the last one. A failed call can be
+     * retried.
      */
     @Nullable KeyResult next() throws IOException {
         nextPresent = needsPresent ? present.next() : nextPresent;
@@ -102,8 +102,9 @@ final class ExportRecords {
     }
 
     /**
-     * The reader does not tell when an item was deleted, so a delete has the period's last
-     * timestamp. So has an item whose timestamp a wrong clock has lifted beyond that.
+     * Returns an item's change for an incremental export. The reader does not know when an item was
+     * deleted, so a delete gets the period's last timestamp. So does an item that a wrong clock has
+     * stamped later.
      */
     private Optional<ExportRecord> changeOf(
             Item keyed, Optional<StoredItem> after, Optional<StoredItem> before) {

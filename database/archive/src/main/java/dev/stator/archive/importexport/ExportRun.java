@@ -15,29 +15,29 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of an export, piece by piece. A piece is one data file, or none if it has no
+ * Writes the records of an export, chunk by chunk. A chunk is one data file, or none if it has no
  * record, and its end is a checkpoint. Where it ends depends only on where it began, so every
- * worker cuts the same pieces.
+ * worker cuts the same chunks.
  */
 final class ExportRun implements JobRun {
     /**
-     * A piece ends with the record that brings its text to this size. Only its compressed form is
+     * A chunk ends with the record that brings its text to this size. Only its compressed form is
      * held.
      */
     static final int TEXT_BYTES = 8 << 20;
 
-    /** From this file on, pieces are four times as large. */
+    /** From this file on, chunks are four times as large. */
     private static final int SMALL_FILES = 1_024;
 
     /**
-     * A piece also ends when so many times its size was read, so that a filter does not keep
-     * checkpoints away.
+     * A chunk also ends once this multiple of its size was read, so that a filter does not delay
+     * checkpoints.
      */
     private static final int READ_FACTOR = 8;
 
     private static final int STEP_BYTES = 256 << 10;
 
-    /** Small items cost more than their bytes. */
+    /** The fixed cost of a key, since small items cost more than their bytes. */
     private static final int KEY_COST_BYTES = 128;
 
     private static final int BUFFER_BYTES = 64 << 10;
@@ -78,7 +78,7 @@ final class ExportRun implements JobRun {
         this.progress = from;
     }
 
-    /** A turn ends between two pieces, so a step reads whether the turn is over or not. */
+    /** Reads even if the job's turn is over, since a turn can end only between two chunks. */
     @Override
     public long step(boolean mayRead) throws IOException {
         if (hasReadAll && chunk == null) {
@@ -119,7 +119,9 @@ final class ExportRun implements JobRun {
         }
     }
 
-    /** An export without records has one empty file. */
+    /**
+     * Writes a chunk and advances the checkpoint. An export without records gets one empty file.
+     */
     private void end(Chunk open) throws IOException {
         open.text.close();
         long count = progress.files().files();

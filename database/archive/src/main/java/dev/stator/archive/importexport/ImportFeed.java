@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Feeds a loader with the items of an import, object by object. A checkpoint is an object and a
- * count of its records; a compressed object cannot be entered, so these are read again and skipped.
+ * count of its records; a compressed object allows no seek, so these records are read again and
+ * skipped.
  *
  * <p>As in the service, a record that is no valid item is counted and left out, and one that cannot
  * be parsed ends its object.
@@ -38,20 +39,20 @@ final class ImportFeed implements Loader.Feed {
     /** The quota of DynamoDB. */
     static final int OBJECTS_MAX = 50_000;
 
-    /** An import stops reading at so many errors. */
+    /** An import stops reading at this many errors. */
     static final int ERRORS_MAX = 100_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ImportFeed.class);
     private static final int ERRORS_LOGGED_MAX = 100;
     private static final int REASON_CHARS_MAX = 200;
 
-    /** After so much work the feed pauses, so that the step ends and other imports parse. */
+    /** After this much work the feed pauses, so that the step ends and other imports parse. */
     private static final int WORK_BYTES_MAX = 2 << 20;
 
-    /** Small records cost more than their bytes. */
+    /** The fixed cost of a record, since small records cost more than their bytes. */
     private static final int RECORD_COST_BYTES = 1 << 10;
 
-    /** To word an error may cost as much as to parse so many bytes. */
+    /** Formatting an error may cost as much as parsing this many bytes. */
     private static final int ERROR_COST_BYTES = 32 << 10;
 
     private final ImportExport importExport;
@@ -115,7 +116,7 @@ final class ImportFeed implements Loader.Feed {
             skipped = position.records();
         }
         if (first.isPresent() && first.get().sizeBytes() > 0) {
-            // The job gets a slot only when the bucket has shown that it gives the object.
+            // The job gets a slot only after a read of the object has succeeded.
             var _ = bucket.read(first.get(), first.get().sizeBytes() - 1, 1);
         }
     }
@@ -137,7 +138,7 @@ final class ImportFeed implements Loader.Feed {
         return !hasFetchedAll && errors < ERRORS_MAX && (open == null || open.bytes().needsFetch());
     }
 
-    /** Makes the next call to the bucket. It can be repeated after a failure. */
+    /** Makes the next call to the bucket. It can be retried after a failure. */
     void fetch() throws IOException {
         if (summedKey != null) {
             sum(page(summedKey));
@@ -155,7 +156,8 @@ final class ImportFeed implements Loader.Feed {
         summedObjects += page.size();
         checkCount(summedObjects);
         if (summedObjects == 0 && importExport.spec().path().hasExtraSlashes()) {
-            // The bucket may have keys with those very slashes, so an empty table could be wrong.
+            // The bucket may have keys with exactly those slashes, so an empty table could be
+            // wrong.
             throw new BucketException(
                     ImportExportFailure.BUCKET_ERROR,
                     "No object has the prefix, which is read without its leading and repeated slashes");

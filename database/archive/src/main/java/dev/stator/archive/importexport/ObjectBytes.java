@@ -22,19 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored bytes of an object. Ranges are fetched ahead of the reader, so a failed call never
- * passes through a decompressor or a parser, and can be repeated.
+ * passes through a decompressor or a parser, and can be retried.
  *
  * <p>No byte is used before it is checked. Where the object's version is its MD5, that checks the
  * last {@link #AHEAD_BYTES}, which are fetched as a whole. Any other range counts when two reads in
  * a row agree. A run that resumes also checks that the earlier one has read the same bytes.
  */
 final class ObjectBytes extends InputStream {
-    /** One record must come within so many bytes. */
+    /** One record must come within this many bytes. */
     static final int AHEAD_BYTES = 8 << 20;
 
     static final int RANGE_BYTES = 1 << 20;
 
-    /** An object that differs from its MD5 so often is damaged in the bucket. */
+    /** An object that differs from its MD5 this often is damaged in the bucket. */
     private static final int MISMATCHES_MAX = 10;
 
     private static final Pattern MD5 = Pattern.compile("\"?(\\p{XDigit}{32})\"?");
@@ -51,7 +51,7 @@ final class ObjectBytes extends InputStream {
     /** The ranges that wait for the check of the MD5. */
     private final List<byte[]> tail = new ArrayList<>();
 
-    /** Covers the bytes before the tail. */
+    /** The MD5 of the bytes before the tail. */
     private final MessageDigest digest;
 
     private long fetchedBytes;
@@ -60,7 +60,7 @@ final class ObjectBytes extends InputStream {
 
     private byte @Nullable [] unconfirmed;
 
-    /** Is empty if the object's version is not its MD5. */
+    /** The expected MD5; empty if the object's version is not its MD5. */
     private String md5;
 
     /** Whether to ask the bucket next if the version only looks like an MD5. */

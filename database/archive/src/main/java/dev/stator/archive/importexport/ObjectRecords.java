@@ -36,10 +36,10 @@ final class ObjectRecords implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /** The zstd window is 32 MiB at most. It lies beside the heap, and levels up to 20 fit it. */
+    /** The zstd window is 32 MiB at most. It is native memory, and levels up to 20 fit it. */
     private static final int WINDOW_LOG_MAX = 25;
 
-    /** Nothing more of the object can be read, because of what it holds. */
+    /** The rest of the object cannot be read, because its content is invalid. */
     static final class UnreadableException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -127,7 +127,7 @@ final class ObjectRecords implements AutoCloseable {
                 spec.delimiter().orElse(",").charAt(0), spec.headers(), table.key().names(), types);
     }
 
-    /** Frees the memory that a decompressor has beside the heap. */
+    /** Frees the decompressor's native memory. */
     @Override
     public void close() {
         try {
@@ -139,7 +139,7 @@ final class ObjectRecords implements AutoCloseable {
         }
     }
 
-    /** Ends a text whose next record does not come. */
+    /** Fails once too much text was read without the end of a record. */
     private final class BoundedText extends FilterInputStream {
         BoundedText(InputStream in) {
             super(in);

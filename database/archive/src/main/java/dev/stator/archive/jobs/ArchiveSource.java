@@ -45,7 +45,7 @@ public final class ArchiveSource implements ItemSource {
         };
     }
 
-    /** Tells the failures that last from those that may pass. */
+    /** Runs a read, and turns permanent failures into an {@link ItemsLostException}. */
     private static <T extends @Nullable Object> T read(Read<T> read) throws IOException {
         try {
             return read.run();

@@ -26,12 +26,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worker of jobs. It decides which job takes a step, and an executor runs the steps, so a job
- * that blocks in its store holds up no other.
+ * Schedules restores, exports and imports within bounded memory. It decides which job takes a step,
+ * and an executor runs the steps, so a job that blocks in its object store delays no other.
  *
- * <p>A job holds memory only while it has a slot. Restores, exports and imports each have their own
- * slots, and no account gets the last one. A job whose bucket does not answer takes none. Where
- * slots are short, the jobs take turns, and one that waits gives its slot up.
+ * <p>A job's run is first opened, then waits for a slot, and then takes steps. It holds memory only
+ * while it has a slot. A job whose bucket does not answer fails to open, and so takes none. If
+ * slots are short, the jobs take turns, and one that is stuck loses its slot. It resumes from its
+ * checkpoint.
+ *
+ * <p>Each kind of job has its own slots, and no account ever holds all of them.
  *
  * <p>Auto-admin calls {@link #assign} and {@link #reports}. Another thread calls {@link #step}.
  */
@@ -82,7 +85,9 @@ public final class ArchiveWorker implements JobWorker {
     private @Nullable Turn opening;
 
     /**
-     * @param others opens the tasks that are no {@link JobOrder.Load}
+     * Creates a worker without jobs.
+     *
+     * @param others opens all tasks except {@link JobOrder.Load}
      */
     public ArchiveWorker(
             ItemSource source,
@@ -116,7 +121,10 @@ public final class ArchiveWorker implements JobWorker {
         return jobs.stream().map(this::reportOf).toList();
     }
 
-    /** A job also waits while the slots that it could get belong to jobs that wait. */
+    /**
+     * Returns a job's report. A job also counts as waiting while waiting jobs hold all slots that
+     * it could get.
+     */
     private Report reportOf(AssignedJob job) {
         Report own = job.report();
         if (own.state() != State.RUNNING
@@ -152,7 +160,7 @@ public final class ArchiveWorker implements JobWorker {
         }
     }
 
-    /** Begins the steps that are due, and returns the milliseconds until the next call is. */
+    /** Begins the steps that are due, and returns the milliseconds until the next call is due. */
     public long step() {
         long waitNanos = beginLookup() ? 0 : IDLE_NANOS;
         List<AssignedJob> present = jobs;
@@ -166,7 +174,8 @@ public final class ArchiveWorker implements JobWorker {
         long nowNanos = context.clock().getAsLong();
         List<AssignedJob> due = new ArrayList<>();
         for (AssignedJob job : present) {
-            // A job behind waiting ones is not counted until it has a slot.
+            // Auto-admin does not count the attempt of a job behind waiting ones until it has a
+            // slot.
             boolean mayBeDue = job.isReady() || (!job.isBusy() && job.isOpen());
             long dueInNanos = mayBeDue ? job.dueInNanos(nowNanos) : IDLE_NANOS;
             if (dueInNanos <= 0) {

@@ -17,18 +17,22 @@ import org.jspecify.annotations.Nullable;
  * Any thread may replace its order and read its report.
  */
 final class AssignedJob {
-    /** A job is reported as waiting when a call to its store has taken so long. */
+    /** A job is reported as waiting when a call to its store has taken this long. */
     static final long UNRESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A run that has waited so long gives its slot up, although that loses work. */
+    /** A run that has waited this long gives its slot up, although that loses work. */
     static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * A call that takes so long gives way even to a stalled job. One to a directory has no timeout.
+     * A call that takes this long is aborted even for a stalled job. A call to a directory has no
+     * timeout of its own.
      */
     static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Items count as lost when so many reads without progress say so, which takes 30 s. */
+    /**
+     * Items count as lost after this many reads without progress have reported them lost, which
+     * takes 30 s.
+     */
     static final int LOSSES_MAX = 16;
 
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);
@@ -97,7 +101,8 @@ final class AssignedJob {
     }
 
     /**
-     * Tells a step that may exhaust the heap from one that blocks in a socket, a file or a lock.
+     * Returns whether the step is computing, and so may exhaust the heap, rather than blocked in a
+     * socket, a file or a lock.
      */
     private boolean isComputing() {
         Thread present = thread;
@@ -205,7 +210,8 @@ final class AssignedJob {
         } catch (JobFailedException e) {
             updateReport(State.FAILED, reasonOf(e));
         } catch (RuntimeException | Error e) {
-            // The job would move to the next node, and stop that one too.
+            // If the error stopped this node, the job would move to the next node and stop that one
+            // too.
             updateReport(State.FAILED, e.toString());
         } catch (IOException e) {
             updateReport(State.WAITING, reasonOf(e));

@@ -14,14 +14,16 @@ public final class CursorFeed implements Loader.Feed {
     private boolean hasEnded;
 
     /**
-     * @param cursor over {@link #rest} of the checkpoint
+     * Resumes from a checkpoint.
+     *
+     * @param cursor reads the {@link #rest} of the checkpoint
      */
     public CursorFeed(ItemSource.Cursor cursor, JobProgress from) {
         this.cursor = cursor;
         this.progress = from;
     }
 
-    /** Returns the keys that lie behind a checkpoint. */
+    /** Returns the keys that follow a checkpoint. */
     public static KeyRange rest(JobProgress from) {
         return from.after().map(key -> new KeyRange(key.next(), null)).orElse(KeyRange.ALL);
     }

@@ -18,8 +18,8 @@ public interface ItemSource {
     /** The items of one range. */
     interface Cursor {
         /**
-         * Returns the next item, or null behind the last one. A call that has failed can be
-         * repeated, unless an object was bad or items are lost.
+         * Returns the next item, or null after the last one. A call that has failed can be retried,
+         * unless an object was bad or items are lost.
          *
          * @throws IOException as {@link ItemSource#open} does
          */
@@ -35,7 +35,7 @@ public interface ItemSource {
         }
     }
 
-    /** The archive does not give the items. A job fails if that lasts. */
+    /** The archive cannot supply the items. A job fails if that persists. */
     final class ItemsLostException extends JobFailedException {
         private static final long serialVersionUID = 1L;
 
@@ -45,8 +45,10 @@ public interface ItemSource {
     }
 
     /**
-     * @throws IOException if the items cannot be read. Unless it is an {@link ItemsLostException},
-     *     that may pass
+     * Opens a cursor over a range of a table at a point in time.
+     *
+     * @throws IOException if the items cannot be read. The failure may be transient, unless it is
+     *     an {@link ItemsLostException}
      */
     Cursor open(RestorePoint restorePoint, KeyRange range) throws IOException;
 }

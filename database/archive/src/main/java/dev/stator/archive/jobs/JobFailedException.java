@@ -2,7 +2,7 @@ package dev.stator.archive.jobs;
 
 import java.io.IOException;
 
-/** A job can never be done. The message is the reason that the job keeps. */
+/** A job has failed permanently. The message is stored as the job's reason. */
 public class JobFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /** The work on one job during one turn, from a checkpoint on. One thread uses it at a time. */
 public interface JobRun extends AutoCloseable {
     /**
-     * What a run needs of its surroundings.
+     * What a run needs from the worker.
      *
      * @param clock monotonic nanoseconds; any thread may read it
      * @param wake makes the next step due; any thread may call it
@@ -23,13 +23,15 @@ public interface JobRun extends AutoCloseable {
      */
     interface Opener {
         /**
+         * Opens a run at a checkpoint.
+         *
          * @throws IOException as {@link JobRun#step} does
          */
         JobRun open(JobOrder.Task task, JobProgress from, Context context) throws IOException;
     }
 
     /**
-     * Does a bounded piece of work. After a failure, the next step repeats the call that failed.
+     * Does a bounded piece of work. After a failure, the next step retries the call that failed.
      *
      * @param mayRead false if the turn is over: the run then works towards {@link #isDrained}
      * @return the nanoseconds until the next step is due, unless the run wakes the worker

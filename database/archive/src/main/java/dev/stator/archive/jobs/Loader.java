@@ -31,7 +31,7 @@ public final class Loader implements JobRun {
 
     static final int BATCHES_MAX = 6;
 
-    /** No further batch is read while so much is held. Only large items reach it. */
+    /** No further batch is read while this much is held. Only large items reach it. */
     private static final int HELD_BYTES_MAX = 1 << 20;
 
     /** A batch that takes longer shows that the cluster is busy. */
@@ -62,7 +62,7 @@ public final class Loader implements JobRun {
 
     private record Answer(Outcome outcome, long tookNanos) {}
 
-    /** One sending of a batch. */
+    /** One attempt to load a batch. */
     private static final class Attempt {
         final long sentNanos;
         volatile @Nullable Answer answer;
@@ -150,7 +150,7 @@ public final class Loader implements JobRun {
             progress = batches.removeFirst().reached;
         }
         if (wasWaiting && state() == State.RUNNING) {
-            return 0; // The attempt must be counted again before anything is parsed.
+            return 0; // Auto-admin must count the job's attempt again before anything is parsed.
         }
         if (pausedUntilNanos - nowNanos > 0) {
             return pausedUntilNanos - nowNanos;
@@ -225,7 +225,7 @@ public final class Loader implements JobRun {
                 rows.add(row);
             }
         } finally {
-            // After a failure the feed goes on behind these rows.
+            // After a failure the feed continues after these rows.
             batches.add(new Batch(rows, feed.progress()));
         }
         return batches.getLast();

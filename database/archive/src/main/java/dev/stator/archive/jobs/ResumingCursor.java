@@ -8,9 +8,12 @@ import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor that its first read opens, and whose read can be repeated after any failure. */
+/** A cursor that its first read opens, and whose read can be retried after any failure. */
 public final class ResumingCursor implements ItemSource.Cursor {
-    /** After so many failures in a row, a newer manifest may avoid the object or call it lost. */
+    /**
+     * The cursor is reopened after this many failures in a row, since a newer manifest may avoid
+     * the object or report it as lost.
+     */
     static final int FAILURES_MAX = 20;
 
     private final ItemSource source;

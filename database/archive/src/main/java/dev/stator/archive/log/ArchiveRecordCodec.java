@@ -22,15 +22,16 @@ import java.util.List;
 
 /**
  * Encodes the records of the spool and of log objects. Numbers are varints unless a size is given.
+ * A time record adds 16 to the kind.
  *
  * <pre>
- * record     kind(1) group table lsn [dating], then by kind. With a dating, the kind is 16 higher
- *   1 entry      versions
- *   2 split      child range
- *   3 mark       range settled(8) demand
- *   4 base page  base(8) page versions
- *   5 base end   base(8) pages range valid-from(8)
- *   6 digest     entries digest(8)
+ * record     kind(1) group table lsn [time-record], then by kind:
+ *   1 entry           versions
+ *   2 split           child range
+ *   3 watermark       range closed-timestamp(8) upload-request
+ *   4 full copy page  copy-id(8) page versions
+ *   5 full copy end   copy-id(8) pages range valid-from(8)
+ *   6 digest          entries digest(8)
  * versions   count, and for each: key(length, bytes) timestamp(8) item(length, bytes; 0: a delete)
  * range      from(length, bytes) has-end(1) [to(length, bytes)]
  * </pre>
@@ -114,7 +115,9 @@ public final class ArchiveRecordCodec {
     }
 
     /**
-     * @throws MalformedEncodingException if the next bytes are no record
+     * Decodes the next record.
+     *
+     * @throws MalformedEncodingException if the next bytes are not a record
      */
     public static ArchiveRecord read(BinaryReader reader) {
         try {

@@ -8,8 +8,9 @@ import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the digests by which copies of entries are compared. A digest has 32 bits of hash above
- * the second of the oldest version. Log objects hold digests, so the functions must not change.
+ * Computes the digests by which copies of entries are compared. A digest's upper 32 bits are a
+ * hash, and its lower 32 the oldest version's timestamp in seconds. Log objects hold digests, so
+ * the functions must not change.
  */
 public final class Digests {
     private static final long MICROS_PER_SECOND = 1_000_000;

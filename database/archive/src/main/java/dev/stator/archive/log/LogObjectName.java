@@ -7,12 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a log object: {@code <cluster>/logs/<node>/<run>/<sequence>}, the last three in
- * hexadecimal digits of fixed length.
+ * The name of a log object: {@code <cluster>/logs/<node>/<incarnation>/<sequence>}, the last three
+ * in hexadecimal digits of fixed length.
  *
  * @param cluster the first part of the names of all objects of a cluster, without a slash
- * @param incarnation the random name of the node's run that uploads the object
- * @param sequence counts the objects of that run from 1
+ * @param incarnation the random id of the node's incarnation that uploads the object
+ * @param sequence counts the objects of that incarnation from 1
  */
 public record LogObjectName(String cluster, NodeId node, long incarnation, long sequence) {
     private static final Pattern FORM =

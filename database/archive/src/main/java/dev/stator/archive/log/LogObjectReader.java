@@ -38,7 +38,7 @@ public final class LogObjectReader {
     }
 
     /**
-     * Returns the next record, or null at the end. The records before any damage are sound.
+     * Returns the next record, or null at the end. The records before any damage are intact.
      *
      * @throws DamagedObjectException if the object is altered, cut short, or of another name
      * @throws dev.stator.archive.objects.WrongKeyException if the seal lacks its key

@@ -16,7 +16,10 @@ import java.util.List;
  * </pre>
  */
 public final class LogObjectWriter {
-    /** The size of a block's records at most. The largest entry fits behind a common block. */
+    /**
+     * The maximum size of a block's records. It allows an ordinary block followed by the largest
+     * entry.
+     */
     public static final int BLOCK_BYTES_MAX = 4 << 20;
 
     static final int MAGIC = 0x53544C47;
@@ -28,7 +31,7 @@ public final class LogObjectWriter {
 
     public LogObjectWriter(LogObjectName name, BlockSeal seal) {
         this.name = name.toString();
-        this.seal = seal.quick(); // The fold deletes the object soon.
+        this.seal = seal.quick(); // Compaction deletes the object soon.
         object.writeFixed32(MAGIC);
         object.writeFixed32(VERSION);
     }

@@ -1,4 +1,4 @@
-/** The format of log objects, in which nodes hand their records to the archivist. */
+/** The format of log objects, in which nodes hand their records to the archiver. */
 @NullMarked
 package dev.stator.archive.log;
 

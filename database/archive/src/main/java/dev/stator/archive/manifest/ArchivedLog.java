@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the archive has of one group's log.
  *
- * @param span what the chain gives, up to its settled time; null while it waits for a base
- * @param reachedLsn the layers have every entry above the span's floor up to this one
- * @param exactFromLsn merges have kept what gives the partition at this LSN and at those above
- * @param floorMin the lowest floor that a base may have, since versions below are wrong or lost
- * @param ahead the entries that the layers have beyond a hole, in order
- * @param watermarks the last that is reached, and those beyond a hole, in order
- * @param splits those whose children have not taken the span over yet, in order
- * @param fullCopies those of which the layers have the first pages
+ * @param span the keys and times that the log makes restorable, up to its closed timestamp; null
+ *     while it waits for a full copy
+ * @param reachedLsn the sorted runs have every entry above the span's floor up to this one
+ * @param exactFromLsn the lowest LSN at which merges have left the partition readable
+ * @param floorMin the lowest floor that a full copy may have, since versions below are wrong or
+ *     lost
+ * @param ahead the entries that the sorted runs have beyond a hole, in order
+ * @param watermarks the last watermark that is reached, and those beyond a hole, in order
+ * @param splits the splits whose children have not inherited the span yet, in order
+ * @param fullCopies the full copies of which only the first pages have arrived
  */
 public record ArchivedLog(
         GroupId group,
@@ -50,13 +52,16 @@ public record ArchivedLog(
                 fullCopies);
     }
 
-    /** Returns whether the chain can only go on from a base above all that the layers have. */
+    /**
+     * Returns whether the archived log can only continue from a full copy above all that the sorted
+     * runs have.
+     */
     boolean needsNoVersion() {
         long highestLsn = ahead.isEmpty() ? reachedLsn : ahead.getLast().lastLsn();
         return span == null && fullCopies.isEmpty() && floorMin >= Rank.ofFullCopy(highestLsn);
     }
 
-    /** Returns whether the chain has begun, and knows of entries that it cannot reach. */
+    /** Returns whether the archived log has begun, and knows of entries that it cannot reach. */
     public boolean stopsAtHole() {
         return (span != null || reachedLsn > 0)
                 && (!ahead.isEmpty()

@@ -10,9 +10,10 @@ import dev.stator.replication.GroupId;
 import java.util.List;
 
 /**
- * What the archive knows of the clocks that have led a table, and what wrong ones have left.
+ * The clock readings of a table's leaders, and the gaps and corrections that wrong clocks have
+ * caused.
  *
- * @param exemptPins the pins that were whole before a gap took their moments, and stay so
+ * @param exemptPins the pins that were restorable before a gap covered them, and stay so
  */
 public record Clocks(List<Group> groups, List<Correction> corrections, List<Long> exemptPins) {
     public static final Clocks NONE = new Clocks(List.of(), List.of(), List.of());
@@ -20,9 +21,9 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
     /**
      * The times that one group's log has shown.
      *
-     * @param highest the latest time from which a change counts
-     * @param watermark the leader's clock at its last mark
-     * @param closedMicros of that mark
+     * @param highest the latest time at which a change becomes visible
+     * @param watermark the leader's clock at its last watermark
+     * @param closedMicros that watermark's closed timestamp
      */
     public record Group(
             GroupId id,
@@ -34,14 +35,16 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
     /** A time at an LSN. */
     public record Reading(long lsn, long micros) {}
 
-    /** Moments that are refused because of the entries and marks up to an LSN. */
+    /** Times that are refused because of the entries and watermarks up to an LSN. */
     public record Refusal(long lsn, Gap gap) {}
 
     /**
-     * From a moment on, the versions up to a rank count although they are stamped much later.
+     * Makes the versions up to a rank visible from a time on, although their timestamps are much
+     * later.
      *
-     * @param highestMicros none of them is stamped later
-     * @param exemptPins the pins that were whole before, to which it does not apply
+     * @param highestMicros the highest of these timestamps
+     * @param exemptPins the pins that were restorable before, to which the correction does not
+     *     apply
      */
     public record Correction(
             KeyRange range, long rank, long fromMicros, long highestMicros, List<Long> exemptPins) {
@@ -50,7 +53,7 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
         }
     }
 
-    /** Returns whether one of the corrections is about a version of a layer. */
+    /** Returns whether one of the corrections applies to a version. */
     public static boolean covers(
             List<Correction> corrections, Bytes sortedRunKey, long rank, long timestampMicros) {
         PlacementKey key = SortedRunKey.placementKey(sortedRunKey);
@@ -61,7 +64,7 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
                                 && each.range().contains(key));
     }
 
-    /** Returns the moments that are refused, in no order. */
+    /** Returns the times that are refused, in no order. */
     public List<Gap> gaps() {
         return groups.stream()
                 .flatMap(group -> group.refusals().stream())
@@ -76,7 +79,9 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
                 && !exemptPins.contains(micros);
     }
 
-    /** Returns the first moment that can have a version with this timestamp or a later one. */
+    /**
+     * Returns the first time at which a version with this timestamp or a later one can be visible.
+     */
     public long countsFrom(long timestampMicros) {
         return corrections.stream()
                 .filter(correction -> timestampMicros <= correction.highestMicros())

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Takes the moments that may need a damaged part out of some spans. The spans stay as they are, so
- * they count again when the part reads well.
+ * Hides the keys and times that may need a damaged run file. The spans stay unchanged, so the times
+ * return once the file is readable again.
  *
- * @param file the number of the part in the layer
- * @param floors those of the spans that there were when the damage was found. A later base needs
- *     nothing of the part
+ * @param file the number of the file in the sorted run
+ * @param floors the floors of the spans that existed when the damage was found. A later full copy
+ *     needs nothing of the file
  * @param fromMicros no lost version is older
- * @param isAccepted whether an operator has given the moments up, so that they are not reported
+ * @param isAccepted whether an operator has accepted the loss, so that it is not reported
  */
 public record DamageGap(
         SortedRun.Id sortedRun,
@@ -23,7 +23,7 @@ public record DamageGap(
         SortedSet<Long> floors,
         long fromMicros,
         boolean isAccepted) {
-    /** Returns whether the span loses its moments from this doubt's first on, for some keys. */
+    /** Returns whether the gap applies to some keys of a span. */
     public boolean covers(Span span) {
         return floors.contains(span.floor()) && range.intersect(span.range()).isPresent();
     }
@@ -36,7 +36,7 @@ public record DamageGap(
         return new DamageGap(sortedRun, file, range, floors, fromMicros, true);
     }
 
-    /** Returns what some doubts leave of a span. */
+    /** Returns what some gaps leave of a span. */
     static List<Span> subtract(Span span, List<DamageGap> damageGaps) {
         var slices =
                 KeySlices.of(

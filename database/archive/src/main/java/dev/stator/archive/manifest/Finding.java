@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * Something that was found wrong with the archive.
  *
- * @param lsn the finding is closed when the group's chain has a span and reaches this LSN
+ * @param lsn the finding is closed when the group's archived log has a span and reaches this LSN
  */
 public record Finding(
         Kind kind,

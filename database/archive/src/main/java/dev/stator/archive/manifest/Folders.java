@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Finds the folders of clusters and of epochs in an object store. */
 public final class Folders {
-    /** How many folders, and how many pages of a list, are looked at on one level. */
+    /** The most folders, and the most pages of a listing, that are read on one level. */
     private static final int FOLDERS_MAX = 1_000;
 
     private static final Pattern EPOCH = Pattern.compile("[0-7][0-9a-f]{15}");
@@ -40,7 +40,7 @@ public final class Folders {
                 int slash = after.indexOf('/', prefix.length());
                 if (slash >= 0) {
                     folders.add(after.substring(prefix.length(), slash));
-                    // The tilde sorts behind every character of a name.
+                    // The tilde sorts after every character of a name.
                     after = after.substring(0, slash) + "/~";
                 }
             }

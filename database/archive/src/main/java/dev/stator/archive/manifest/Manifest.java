@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One state of an epoch. As it is read, it is complete. A draft gives it without the tables of the
- * sections that earlier manifests have stored.
+ * Lists the contents of an epoch: its sorted runs, and the times of each table that they make
+ * restorable. A manifest that was read is complete. One that a draft returns lacks the tables of
+ * the sections that earlier manifests have stored.
  *
- * @param compacted the log objects whose records the layers and chains have
+ * @param compacted the log objects that are compacted
  * @param tables in the order of their ids
- * @param findings the most recent, the oldest first
- * @param sections in the order of their tables; none unless it is large
+ * @param findings the most recent ones, the oldest first
+ * @param sections in the order of their tables; empty unless the manifest is large
  */
 public record Manifest(
         Head head,
@@ -57,11 +58,13 @@ public record Manifest(
     }
 
     /**
-     * @param version of the format. Version 1 stores nothing that version 2 has added
+     * A manifest's identity and times.
+     *
+     * @param version the format's version. Version 1 stores nothing that version 2 has added
      * @param number counts the epoch's manifests from 1
-     * @param token of the tenure that has published it
-     * @param fullMergeMicros when the last merge of all layers began
-     * @param retentionMicros the time by which things expire; in version 1 that of the publication
+     * @param token the fencing token of the term that has published it
+     * @param fullMergeMicros when the last merge of all sorted runs began
+     * @param retentionMicros the time by which data expires; in version 1, the time of publication
      */
     public record Head(
             int version,
@@ -70,7 +73,9 @@ public record Manifest(
             long publishedMicros,
             long fullMergeMicros,
             long retentionMicros) {
-        /** Tells apart the archivists that have tried to publish one number. */
+        /**
+         * Returns a value that distinguishes archivers that have tried to publish the same number.
+         */
         public long serial() {
             return token + publishedMicros;
         }
@@ -117,7 +122,7 @@ public record Manifest(
         return low;
     }
 
-    /** Returns when the epoch took in the first of its tables. */
+    /** Returns when the epoch began to archive the first of its tables. */
     public long beganMicros() {
         return tables.stream()
                 .mapToLong(table -> table.retention().beganMicros())
@@ -126,7 +131,8 @@ public record Manifest(
     }
 
     /**
-     * Returns whether it is older than another epoch, which a running cluster notes within seconds.
+     * Returns whether this manifest is older than another epoch. A running cluster notices a new
+     * epoch within seconds.
      */
     public boolean precedes(long epoch, long beganMicros) {
         return head.version() >= 2

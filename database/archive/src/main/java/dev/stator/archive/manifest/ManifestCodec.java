@@ -28,11 +28,12 @@ import java.util.function.Supplier;
 
 /**
  * Encodes the content of a manifest. Every record is its components in the order of their
- * declaration. Numbers are varints, but tokens, runs, serials and the ids of nodes and bases have
- * eight bytes. A list, a key or a text has its length first; what may be absent has a byte 0 or 1.
+ * declaration. Numbers are varints, but tokens, incarnations, serials and the ids of nodes and full
+ * copies have eight bytes. A list, a key or a text has its length first; what may be absent has a
+ * byte 0 or 1.
  */
 final class ManifestCodec {
-    /** A kind's code is its place here. */
+    /** A kind's code is its index in this list. */
     private static final List<Kind> KINDS =
             List.of(
                     Kind.HOLE,
@@ -99,7 +100,7 @@ final class ManifestCodec {
         return out.toByteArray();
     }
 
-    /** Returns the section of an index with its log objects, and adds its tables to a list. */
+    /** Decodes a section that the index names, and adds its tables to a list. */
     static Section decodeSection(Section indexed, byte[] bytes, List<TableHistory> tables) {
         ManifestCodec codec = new ManifestCodec(2);
         BinaryReader in = new BinaryReader(bytes);
@@ -171,7 +172,8 @@ final class ManifestCodec {
                         file.damage().ifPresent(damage -> write(out, damage));
                     }
                 });
-        // Version 1 cannot name damage, so it has the next tenure check the layer at once.
+        // Version 1 cannot store damage. A zero makes the next archiver check the sorted run at
+        // once.
         out.writeVarint(version < 2 && sortedRun.isDamaged() ? 0 : sortedRun.checkedMicros());
     }
 

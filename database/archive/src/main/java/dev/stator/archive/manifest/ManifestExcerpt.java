@@ -18,7 +18,10 @@ public record ManifestExcerpt(Manifest manifest, TableId first, Optional<TableId
                 && next.stream().allMatch(end -> table.compareTo(end) < 0);
     }
 
-    /** Returns whether the manifest lacks a table that this covers, and has a younger one. */
+    /**
+     * Returns whether a table in this excerpt's range is absent, although the manifest has a newer
+     * table.
+     */
     public boolean skips(TableId table) {
         return manifest.table(table).isEmpty()
                 && (next.isPresent()

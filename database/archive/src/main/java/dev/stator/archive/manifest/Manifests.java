@@ -22,16 +22,19 @@ import java.util.stream.Stream;
 
 /**
  * The manifests of an epoch in the object store. The content is sealed with the format's version as
- * its place, so an altered version shows as damage and a newer one does not. From version 2 on each
- * has a copy, and either object gives it. Version 3 is a large manifest of version 2, whose content
- * is the index of its {@link Sections}.
+ * its position, so an altered version shows as damage and a newer one does not. From version 2 on
+ * each has a copy, and either object suffices. Version 3 is a large manifest of version 2, whose
+ * content is the index of its {@link Sections}.
  *
  * <pre>
  * "STMF"(4) version(4) sealed content (see ManifestCodec)
  * </pre>
  */
 public final class Manifests {
-    /** An archivist falls back on the one before if the latest manifest is damaged. */
+    /**
+     * How many manifests are kept. An archiver falls back on the previous one if the latest is
+     * damaged.
+     */
     public static final int KEPT = 2;
 
     /** A manifest with more groups is large. */
@@ -44,7 +47,7 @@ public final class Manifests {
     private static final int CONTENT_BYTES_MAX =
             ObjectStore.OBJECT_BYTES_MAX - HEAD_BYTES - BlockSeal.OVERHEAD_BYTES_MAX;
 
-    /** How often a manifest may be replaced between the list and the read. */
+    /** How often a manifest may be replaced between the listing and the read. */
     private static final int ATTEMPTS_MAX = 5;
 
     private static final Pattern NUMBER =
@@ -55,7 +58,7 @@ public final class Manifests {
     private final Epoch epoch;
     private boolean hasWrittenChunks;
 
-    /** The pieces of a publication that has failed midway. The set is never iterated. */
+    /** The chunks of a publication that has failed midway. The set is never iterated. */
     private final Set<String> storedChunks = new HashSet<>();
 
     private record Content(int version, Bytes bytes) {}
@@ -72,7 +75,7 @@ public final class Manifests {
         return prefix() + Epoch.digits(number);
     }
 
-    /** Returns what the names of the pieces begin with that a manifest may have. */
+    /** Returns the name prefixes of the chunks that a manifest may have. */
     public List<String> chunksOf(Manifest manifest) {
         if (manifest.sections().isEmpty() && !hasWrittenChunks) {
             return List.of();
@@ -84,7 +87,7 @@ public final class Manifests {
                 .toList();
     }
 
-    /** Returns the numbers of the manifests above one, in order. */
+    /** Returns the numbers of the manifests above the given number, in order. */
     public List<Long> numbersAbove(long number) throws IOException {
         return namesAfter(nameOf(number)).stream()
                 .flatMap(name -> numberOf(name).stream())
@@ -95,7 +98,7 @@ public final class Manifests {
     }
 
     /**
-     * Returns the names of the manifests up to a number, and of the pieces that they have stored.
+     * Returns the names of the manifests up to a number, and of the chunks that they have stored.
      */
     public List<String> namesUpTo(long number) throws IOException {
         return namesAfter(nameOf(0)).stream()
@@ -120,12 +123,15 @@ public final class Manifests {
         return names;
     }
 
-    /** Returns the number of the manifest that an object has, if it has one of this epoch. */
+    /**
+     * Returns a manifest's number from its name; empty if the object is not a manifest of this
+     * epoch.
+     */
     public Optional<Long> numberOf(String name) {
         return numberIn(NUMBER, name);
     }
 
-    /** Returns that number also for a piece that the manifest has stored. */
+    /** Returns the number of a manifest, or of the manifest that has stored a chunk. */
     public Optional<Long> ownerOf(String name) {
         return numberOf(name).or(() -> numberIn(CHUNK, name));
     }
@@ -143,7 +149,10 @@ public final class Manifests {
         return latestAbove(number, Optional.empty()).map(ManifestExcerpt::manifest);
     }
 
-    /** Reads of a large manifest only the section of a table, if one is given. */
+    /**
+     * Returns the latest manifest above a number. If a table is given, only its section of a large
+     * manifest is read.
+     */
     public Optional<ManifestExcerpt> latestAbove(long number, Optional<TableId> table)
             throws IOException {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -153,15 +162,17 @@ public final class Manifests {
                         ? Optional.empty()
                         : Optional.of(read(numbers.getLast(), table));
             } catch (MissingObjectException _) {
-                // The archivist has published others since the list.
+                // The archiver has published others since the listing.
             }
         }
         throw new IOException("the manifests in " + prefix() + " go before they can be read");
     }
 
     /**
+     * Reads a manifest with all its sections.
+     *
      * @throws DamagedObjectException if the object is not the manifest that was published
-     * @throws IOException also if a later release has written it
+     * @throws IOException if the read fails, or a later release has written it
      */
     public Manifest read(long number) throws IOException {
         return read(number, Optional.empty()).manifest();
@@ -181,7 +192,10 @@ public final class Manifests {
         }
     }
 
-    /** All pieces are stored before their index, and deleted only when it is replaced. */
+    /**
+     * Returns the error for a missing chunk. Chunks are stored before their index and deleted only
+     * after it is replaced, so otherwise the manifest is damaged.
+     */
     private IOException lacking(long number, MissingObjectException chunk) throws IOException {
         boolean isReplaced = !numbersAbove(number + KEPT - 1).isEmpty();
         return isReplaced
@@ -244,7 +258,7 @@ public final class Manifests {
 
     /**
      * Publishes a manifest, and returns whether it is the latest. A call that has failed can be
-     * repeated. The name alone does not decide, since a successor deletes old manifests.
+     * retried. The name alone does not decide, since a successor deletes old manifests.
      */
     public boolean publish(Manifest manifest) throws IOException {
         long number = manifest.head().number();

@@ -6,10 +6,10 @@ import java.util.List;
 
 /**
  * Consecutive tables of a large manifest, up to the first of the next section. Later manifests of
- * the same tenure share it while its tables get nothing but marks of idle groups.
+ * the same term share it while its tables get nothing but watermarks of idle groups.
  *
  * @param number of the manifest that has stored it
  * @param serial that manifest's {@link Manifest.Head#serial}
- * @param compacted that manifest's log objects. The section lacks the marks of later ones
+ * @param compacted that manifest's log objects. The section lacks the watermarks of later ones
  */
 public record Section(TableId first, long number, long serial, List<CompactedUploads> compacted) {}

@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * The objects that hold a large manifest: its {@link Section}s, and the rest. Each of these is cut
- * into pieces, of which only the last is short, and each piece is stored twice. They count only
+ * into chunks, of which only the last is short, and each chunk is stored twice. They count only
  * once the manifest's own object has their index.
  *
  * <pre>
@@ -25,7 +25,7 @@ import java.util.Set;
 record Sections(Epoch epoch, String folder, long number, long serial, List<Section> all) {
     private static final int CHUNK_BYTES = 8 << 20;
 
-    /** Returns what the names of a section's pieces begin with. */
+    /** Returns the name prefix of a section's chunks. */
     String prefixOf(Section section) {
         return folder
                 + "%016x-%016x-%016x-"
@@ -43,7 +43,7 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
     /**
      * Stores the rest and the new sections, and returns false if a name has other bytes.
      *
-     * @param stored the pieces that earlier attempts have stored; it gets those of this one
+     * @param stored the chunks that earlier attempts have stored; it gets those of this one
      */
     boolean store(Manifest manifest, Set<String> stored) throws IOException {
         for (Section section : all) {
@@ -117,7 +117,7 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
             end = Math.min(end, first + 1);
         }
         Manifest rest = ManifestCodec.decode(2, contentOf(prefixOfRest(), false));
-        // All are fetched before any is decoded, since the archivist goes on replacing them.
+        // All are fetched before any is decoded, since the archiver continues replacing them.
         List<byte[]> contents = new ArrayList<>();
         for (Section section : all.subList(first, end)) {
             contents.add(contentOf(prefixOf(section), false));
@@ -133,7 +133,7 @@ record Sections(Epoch epoch, String folder, long number, long serial, List<Secti
                 end < all.size() ? Optional.of(all.get(end).first()) : Optional.empty());
     }
 
-    /** Reads both objects of each piece. */
+    /** Reads both objects of each chunk. */
     void check() throws IOException {
         var _ = contentOf(prefixOfRest(), true);
         for (Section section : all) {

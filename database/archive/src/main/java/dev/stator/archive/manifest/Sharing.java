@@ -8,15 +8,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a manifest says for the sake of copies of its cluster, which write into the same folder.
+ * What a manifest records for copies of its cluster, which write into the same folder.
  *
- * @param runMicros for how long the epoch's archivists have run, by their monotonic clocks
- * @param gainedMicros by how much retention has outrun that time while windows were held
- * @param needs the pins of the publisher's cluster, and the system group's window in each earlier
- *     epoch. That window stands for those of all tables
+ * @param runMicros how long the epoch's archivers have run, by their monotonic clocks
+ * @param gainedMicros how far the retention clock has gained on that time while recovery windows
+ *     were held
+ * @param needs the pins of the publisher's cluster, and the system group's recovery window in each
+ *     earlier epoch. That window stands for those of all tables
  * @param holds what another cluster may need
- * @param others the other epochs of the folder
- * @param ends of the last tenures, the oldest first
+ * @param others the other epochs in the folder
+ * @param ends where the last terms have ended, the oldest first
  */
 public record Sharing(
         long runMicros,
@@ -36,10 +37,10 @@ public record Sharing(
     }
 
     /**
-     * A pin or a window.
+     * A pin or a recovery window.
      *
      * @param epoch in which it lies, or {@link #HERE}
-     * @param micros the pin's moment, or the window's period
+     * @param micros the pin's time, or the recovery window's period
      */
     public record Need(long epoch, TableId table, boolean isPin, long micros)
             implements Comparable<Need> {
@@ -69,7 +70,7 @@ public record Sharing(
      */
     public record OtherEpoch(long epoch, long number, long sinceMicros, Order order) {}
 
-    /** When another epoch was written. */
+    /** When another epoch was written, relative to this one. */
     public enum Order {
         /** It was there before this epoch's first manifest, and has not changed. */
         EARLIER,

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A range of keys and of moments that the layers give rightly. An item at such a moment is its
- * version of the highest rank that counts above the floor and has no later timestamp.
+ * A range of keys and an interval of time that the sorted runs can restore. An item at such a time
+ * is its highest-ranked version that counts above the floor and has no later timestamp.
  *
- * @param floor see {@link Rank}
- * @param fromMicros the first moment
- * @param toMicros the last moment; below the first where there is none yet
+ * @param floor the rank of the full copy that the span builds on; see {@link Rank}
+ * @param fromMicros the first restorable time
+ * @param toMicros the last restorable time; below the first if there is none yet
  */
 public record Span(KeyRange range, long floor, long fromMicros, long toMicros) {
     public boolean contains(long micros) {
@@ -30,7 +30,7 @@ public record Span(KeyRange range, long floor, long fromMicros, long toMicros) {
         return new Span(range, floor, fromMicros, micros);
     }
 
-    /** Returns spans that have all of this one, but one moment of some keys. */
+    /** Returns spans that cover this one, except for some keys at one time. */
     List<Span> without(KeyRange keys, long micros) {
         if (!contains(micros) || range.intersect(keys).isEmpty()) {
             return List.of(this);

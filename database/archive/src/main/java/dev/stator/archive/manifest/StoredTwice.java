@@ -8,6 +8,8 @@ import java.io.IOException;
 /** Reads an object that has a copy. */
 interface StoredTwice<T> {
     /**
+     * Reads one of the two objects.
+     *
      * @param suffix empty, or {@link Epoch#COPY}
      */
     T readOnce(String suffix) throws IOException;

@@ -13,9 +13,9 @@ import java.util.Optional;
 /**
  * What the archive has of one table.
  *
- * @param highestMicros the time from which all changes count that were folded
- * @param pins the moments that are kept although they may lie before the horizon, in order
- * @param ended the spans that no chain prolongs
+ * @param highestMicros the time from which all compacted changes are visible
+ * @param pins the times that are kept although they may lie before the retention horizon, in order
+ * @param ended the spans that no archived log extends
  */
 public record TableHistory(
         TableId id,
@@ -39,11 +39,11 @@ public record TableHistory(
     /**
      * How much of the history is kept.
      *
-     * @param periodMicros how far the window reaches back
-     * @param horizonMicros merges may have dropped what only earlier moments need
-     * @param beganMicros when the archive took the table in
+     * @param periodMicros how far the recovery window reaches back
+     * @param horizonMicros merges may have dropped what only earlier times need
+     * @param beganMicros when the archive began to keep the table
      * @param endedMicros when the table was deleted or left the archive; zero before that
-     * @param exceededBytes the archive's bound of size for which the table was too large, or zero
+     * @param exceededBytes the archive's size bound for which the table was too large, or zero
      */
     public record Retention(
             long periodMicros,
@@ -52,7 +52,7 @@ public record TableHistory(
             long endedMicros,
             long exceededBytes) {}
 
-    /** Returns the ended spans and those of the chains. */
+    /** Returns the ended spans and those of the archived logs. */
     public List<Span> spans() {
         List<Span> spans = new ArrayList<>(ended);
         for (ArchivedLog log : logs) {
@@ -63,12 +63,12 @@ public record TableHistory(
         return spans;
     }
 
-    /** Returns the history as readers have it: its spans leave out the moments in doubt. */
+    /** Returns the history as readers see it: its spans exclude the damage gaps. */
     public TableHistory intact() {
         return without(damageGaps);
     }
 
-    /** Returns a history in which these doubts have cut the spans, and the others do not count. */
+    /** Returns a history whose spans exclude the given gaps, and which ignores all other damage. */
     public TableHistory without(List<DamageGap> counted) {
         if (damageGaps.isEmpty()) {
             return this;
@@ -84,7 +84,7 @@ public record TableHistory(
                         .toList();
         for (FrozenPin pin : remainingPins) {
             if (pin.span().isEmpty()) {
-                // A later base has the moment too, but with the writes that the pin keeps out.
+                // A later full copy has the time too, but with the writes that the pin keeps out.
                 intactSpans =
                         intactSpans.stream()
                                 .flatMap(span ->
@@ -129,7 +129,10 @@ public record TableHistory(
                 id, retention, highestMicros, pins, frozen, rest, later, damageGaps, clocks);
     }
 
-    /** A later tenure cannot shorten a gap, so none reaches far beyond the present. */
+    /**
+     * Returns where a group's gaps end. A later term cannot shorten a gap, so the result is never
+     * far beyond the present.
+     */
     private long endOfGaps(GroupId group, Span span, long nowMicros) {
         long limit = Math.min(nowMicros, span.toMicros()) + 2 * TimeRecord.SHORT_JUMP_MICROS;
         return clocks.groups().stream()
@@ -140,7 +143,7 @@ public record TableHistory(
                 .reduce(0, Math::max);
     }
 
-    /** Returns the parts of a span that lie in no gap, and its spared pins. */
+    /** Returns the intervals of a span that lie in no gap, and its exempt pins. */
     private List<Span> besidesGaps(Span span) {
         List<Span> rest = new ArrayList<>();
         long next = span.fromMicros();
@@ -167,14 +170,12 @@ public record TableHistory(
         return spans;
     }
 
-    /** Returns whether merges keep what a moment needs. */
+    /** Returns whether merges keep what a point in time needs. */
     public boolean keeps(long micros) {
         return micros >= retention.horizonMicros() || pins.contains(micros);
     }
 
-    /**
-     * Returns the moments from the given one on at which spans cover all keys, if there are any.
-     */
+    /** Returns the times from the given one on at which spans cover all keys, if there are any. */
     public Optional<Window> window(long notBeforeMicros) {
         return windowOf(
                 intact().spans(),
@@ -198,8 +199,8 @@ public record TableHistory(
     }
 
     /**
-     * Returns whether only the pins can be read, now and later: no span has another moment, and no
-     * version that the layers have can become part of a new span.
+     * Returns whether only the pins can be read, now and later: no span has another time, and no
+     * version that the sorted runs have can belong to a new span.
      */
     public boolean keepsPinsOnly() {
         return ended.stream().allMatch(span -> span.toMicros() < retention.horizonMicros())

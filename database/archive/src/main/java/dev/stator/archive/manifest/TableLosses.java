@@ -15,9 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Says what the damaged parts of a manifest take from a table, and why. */
+/** Computes which keys and times of a table are lost to damaged run files, and why. */
 public record TableLosses(Manifest manifest, TableHistory table) {
-    /** Returns the moments from one on that the window lacks, but for accepted losses. */
+    /**
+     * Returns the intervals that the recovery window has lost from a time on, except accepted
+     * losses.
+     */
     public List<RestorableSpans.Loss> ofWindow(long notBeforeMicros) {
         List<DamageGap> accepted =
                 table.damageGaps().stream().filter(DamageGap::isAccepted).toList();
@@ -45,14 +48,17 @@ public record TableLosses(Manifest manifest, TableHistory table) {
         return losses;
     }
 
-    /** Returns those of {@link #ofWindow} that the table's period had at a publication. */
+    /**
+     * Returns the losses of {@link #ofWindow} within the table's recovery period, as of a
+     * manifest's publication.
+     */
     public List<RestorableSpans.Loss> ofPeriod(Manifest.Head head) {
         return ofWindow(
                 Math.min(head.publishedMicros(), head.retentionMicros())
                         - table.retention().periodMicros());
     }
 
-    /** Returns the cause for each pin that would be whole without the damage, and is not. */
+    /** Returns the cause for each pin that damage has made unrestorable. */
     public SortedMap<Long, String> ofPins() {
         SortedMap<Long, String> causes = new TreeMap<>();
         if (!table.damageGaps().isEmpty()) {
@@ -63,7 +69,7 @@ public record TableLosses(Manifest manifest, TableHistory table) {
         return causes;
     }
 
-    /** Returns the keys that damage takes from a moment, in order. */
+    /** Returns the keys that are lost at a point in time, in order. */
     public List<KeyRange> keysAt(long micros) {
         if (table.damageGaps().isEmpty()) {
             return List.of();
@@ -77,7 +83,7 @@ public record TableLosses(Manifest manifest, TableHistory table) {
                 .toList();
     }
 
-    /** Names a damaged object that a lost moment needs. */
+    /** Names a damaged object that a lost time needs. */
     public String causeAt(long micros) {
         return damageGapsAt(micros)
                 .flatMap(this::damageOf)

@@ -1,4 +1,4 @@
-/** The manifest: which layers an archive has, and which moments they give rightly. */
+/** The manifest: which sorted runs an archive has, and which points in time they can restore. */
 @NullMarked
 package dev.stator.archive.manifest;
 

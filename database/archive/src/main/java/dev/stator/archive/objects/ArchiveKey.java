@@ -35,7 +35,10 @@ public final class ArchiveKey {
         this.id = ByteBuffer.wrap(derive(secret, "id")).getLong();
     }
 
-    /** Names the key in blocks and messages, and tells nothing about the secret. */
+    /**
+     * Returns the id that names the key in blocks and messages. It reveals nothing about the
+     * secret.
+     */
     public long id() {
         return id;
     }

@@ -11,16 +11,16 @@ import java.util.zip.CRC32C;
 
 /**
  * Seals the blocks of which objects consist: compresses them, encrypts them where there is a key,
- * and adds a checksum. A block opens only under the name and the <i>place</i> with which it was
- * sealed. The place is any number that tells an object's blocks apart, such as the offset. The same
- * input gives the same bytes. Any thread may call.
+ * and adds a checksum. A block opens only under the name and the <i>position</i> with which it was
+ * sealed. The position is any number that tells an object's blocks apart, such as the offset. The
+ * same input gives the same bytes. Any thread may call.
  *
  * <pre>
  * flags         1   1: compressed with Zstandard, 2: encrypted
  * plain length  4   big-endian, as all numbers
  * key id        8   if encrypted
  * payload           if encrypted: nonce (12), ciphertext, tag (16)
- * checksum      4   CRC-32C of name, place (8) and all bytes above
+ * checksum      4   CRC-32C of name, position (8) and all bytes above
  * </pre>
  *
  * The checksum needs no key, so a wrong key is told apart from damage. A block does not hold its
@@ -47,7 +47,10 @@ public final class BlockSeal {
     private final int zstdLevel;
     private final boolean opensPlain;
 
-    /** The first key seals. Blocks of every key open, and so do blocks without encryption. */
+    /**
+     * Creates a seal that encrypts with the first key. It opens blocks of every key, and
+     * unencrypted blocks.
+     */
     public BlockSeal(List<ArchiveKey> keys) {
         this(keys, ZSTD_LEVEL, true);
     }
@@ -102,7 +105,7 @@ public final class BlockSeal {
         }
     }
 
-    /** The payload is compressed if it is shorter than the content's length. */
+    /** Builds a block. The payload counts as compressed if it is shorter than the content. */
     private byte[] frame(String name, long position, ByteBuffer payload, int length) {
         boolean compressed = payload.remaining() < length;
         int flags = (compressed ? COMPRESSED : 0) | (encrypts() ? ENCRYPTED : 0);
@@ -128,9 +131,9 @@ public final class BlockSeal {
     /**
      * Returns the content of the block that is the remainder of a buffer on the heap.
      *
-     * @throws DamagedObjectException if the block is not what was sealed for this name and place,
-     *     or its content is longer than {@code plainBytesMax}
-     * @throws WrongKeyException if it is sound, and its key is not among this seal's
+     * @throws DamagedObjectException if the block is not what was sealed for this name and
+     *     position, or its content is longer than {@code plainBytesMax}
+     * @throws WrongKeyException if it is intact, and its key is not among this seal's
      */
     public byte[] open(String name, long position, ByteBuffer sealed, int plainBytesMax)
             throws IOException {

@@ -7,12 +7,12 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * The bytes that one of the {@link DirectoryCalls} reads or writes. The call copies them in pieces,
- * and its caller closes the buffer. So a call that is left behind holds one piece, and fails if it
- * ever continues.
+ * The bytes that one of the {@link DirectoryCalls} reads or writes. The call copies them in chunks,
+ * and its caller closes the buffer. So an abandoned call holds one chunk, and fails if it ever
+ * continues.
  */
 public final class CallBuffer implements AutoCloseable {
-    /** The JDK keeps another buffer of this size for the thread, beside the heap. */
+    /** The JDK keeps another buffer of this size for the thread, in native memory. */
     private static final int CHUNK_BYTES = 64 << 10;
 
     private byte[] bytes;
@@ -27,7 +27,7 @@ public final class CallBuffer implements AutoCloseable {
         bytes = content;
     }
 
-    /** Returns false if the channel ends before so many bytes. */
+    /** Returns false if the channel ends before this many bytes. */
     public boolean readFrom(ReadableByteChannel channel, int length) throws IOException {
         allocate(length);
         ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, length));
@@ -49,7 +49,7 @@ public final class CallBuffer implements AutoCloseable {
         }
     }
 
-    /** Only the caller may keep the result, after the call has returned. */
+    /** Returns the bytes. Only the calling thread may keep them, after the call has returned. */
     public synchronized byte[] bytes() throws InterruptedIOException {
         checkOpen();
         return bytes;

@@ -13,10 +13,13 @@ import java.util.concurrent.ArrayBlockingQueue;
  * native and a seal is never closed.
  */
 final class Compressor implements AutoCloseable {
-    /** An uploader and an archivist work at a time. Each idle one takes about 1.5 MiB at most. */
+    /**
+     * The most idle compressors: one for an uploader and one for an archiver. Each takes up to
+     * about 1.5 MiB.
+     */
     private static final int IDLE_MAX = 2;
 
-    /** One that has grown for a larger block is not kept. */
+    /** A compressor whose array has grown beyond this size is not reused. */
     private static final int KEPT_BYTES_MAX = 512 << 10;
 
     private static final Queue<Compressor> IDLE = new ArrayBlockingQueue<>(IDLE_MAX);
@@ -54,7 +57,7 @@ final class Compressor implements AutoCloseable {
                 from.remaining());
     }
 
-    /** Gives it back. */
+    /** Returns the compressor to the pool, or frees it. */
     @Override
     public void close() {
         if (output.length > KEPT_BYTES_MAX || !IDLE.offer(this)) {

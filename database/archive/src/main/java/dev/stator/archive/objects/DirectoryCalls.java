@@ -7,18 +7,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Makes the {@link StoreCalls} to one directory, which may be a mount that hangs. Nothing ends such
- * a call, so each has a thread of its own, which an aborted step leaves behind. Any thread may
- * call.
+ * Runs the {@link StoreCalls} to one directory, which may be a mount that hangs. Such a call cannot
+ * be cancelled, so each has its own thread, which an aborted step abandons. Any thread may call.
  */
 public final class DirectoryCalls {
     /**
-     * While so many calls are left behind, no other one begins. A cluster has fewer unfinished
+     * While this many calls are abandoned, no other one begins. A cluster has fewer unfinished
      * jobs, and a call holds little of its {@link CallBuffer}.
      */
     static final int ABANDONED_MAX = 400;
 
-    /** Tells for each name whether the call that was left behind is still running. */
+    /** Whether each abandoned call is still running, by the name of its file. */
     private final Map<String, AtomicBoolean> abandoned = new ConcurrentHashMap<>();
 
     /**

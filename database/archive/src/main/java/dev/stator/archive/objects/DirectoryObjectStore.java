@@ -31,8 +31,9 @@ import java.util.UUID;
  * object is written and synced under a temporary name, and then linked to its own: a link fails if
  * the name is taken.
  *
- * <p>The temporary files lie in a directory that also marks the store. If that is gone, the store
- * is unmounted or has been moved. It then counts as down, and its objects do not count as missing.
+ * <p>The temporary files lie in a directory that also identifies the store. If that is gone, the
+ * store is unmounted or has been moved. It then counts as down, and its objects do not count as
+ * missing.
  */
 public final class DirectoryObjectStore implements ObjectStore {
     private static final String INCOMING = ".incoming";
@@ -40,7 +41,10 @@ public final class DirectoryObjectStore implements ObjectStore {
     /** A temporary file of this age has no writer any more. */
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
-    /** A delete removes empty directories, also one that a create has just made. */
+    /**
+     * A link is retried because a delete removes empty directories, even one that a writer has just
+     * created.
+     */
     private static final int LINK_ATTEMPTS_MAX = 10;
 
     private final Path root;
@@ -125,7 +129,10 @@ public final class DirectoryObjectStore implements ObjectStore {
         }
     }
 
-    /** Another writer may have created a directory on the way, and not synced it yet. */
+    /**
+     * Syncs all directories above a file, since another writer may have created one and not synced
+     * it yet.
+     */
     private void syncDirectories(Path file) throws IOException {
         for (Path below = file; !below.equals(root); below = parentOf(below)) {
             FileDisk.syncDirectory(parentOf(below));

@@ -3,9 +3,9 @@ package dev.stator.archive.objects;
 import java.util.regex.Pattern;
 
 /**
- * The rules for the arguments of an {@link ObjectStore}. A name consists of parts with slashes
- * between them. A part has ASCII letters, digits, dots, underscores and hyphens, and does not begin
- * with a dot. No object's name may be the first parts of another's.
+ * The rules for the arguments of an {@link ObjectStore}. A name consists of segments, separated by
+ * slashes. A segment has ASCII letters, digits, dots, underscores and hyphens, and does not begin
+ * with a dot. No object's name may equal the leading segments of another's.
  */
 public final class ObjectNames {
     private static final int LENGTH_MAX = 512;
@@ -13,7 +13,7 @@ public final class ObjectNames {
 
     private ObjectNames() {}
 
-    /** Returns whether an object can have this name. Lists leave out whatever has another. */
+    /** Returns whether an object can have this name. Listings omit files with invalid names. */
     public static boolean isValid(String name) {
         return name.length() <= LENGTH_MAX && NAME.matcher(name).matches();
     }

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * <p>{@link MissingObjectException} and {@link DamagedObjectException} are facts about an object.
  * Any other {@link IOException} means that the store did not answer: a create or a delete may have
- * taken effect or may do so later, and the call can be repeated.
+ * taken effect or may do so later, and the call can be retried.
  */
 public interface ObjectStore {
     /** The size of the largest object. Writers aim at a quarter of it or less. */
@@ -18,7 +18,7 @@ public interface ObjectStore {
     /** The most objects that one call lists. */
     int LIST_MAX = 1000;
 
-    /** An object as a list shows it. */
+    /** An object as a listing shows it. */
     record Listed(String name, long sizeBytes) {}
 
     /**

@@ -28,7 +28,10 @@ public final class StoreCalls {
     private Future<?> latest = CompletableFuture.completedFuture(true);
     private long beganNanos;
 
-    /** An interrupt would close a file, and wait for the call that hangs in it. */
+    /**
+     * Whether an abort interrupts the call. In a directory, an interrupt would close the file and
+     * wait for the call that hangs in it.
+     */
     private boolean isInterruptible;
 
     public StoreCalls(LongSupplier clock) {
@@ -40,7 +43,7 @@ public final class StoreCalls {
         ScopedValue.where(OF_STEP, this).run(step);
     }
 
-    /** Outside of a job's step, the call runs on this thread. */
+    /** Runs a call so that it can be aborted. Outside a job's step, it runs on this thread. */
     public static <T> T execute(Call<T> call) throws IOException {
         return execute(call, Thread.ofVirtual());
     }
@@ -70,7 +73,7 @@ public final class StoreCalls {
         return task;
     }
 
-    /** Fails the present call if it has lasted so long, and then all later ones. */
+    /** Fails the current call if it has lasted this long, and then all later ones. */
     public synchronized void abortAfter(long nanos) {
         if (clock.getAsLong() - beganNanos >= nanos) {
             latest.cancel(isInterruptible);

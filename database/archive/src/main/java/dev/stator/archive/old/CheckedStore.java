@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A store for reading, in which a failed read is damage if the last check has found the object
- * unreadable. No manifest of an earlier epoch tells that, so a job would wait for the object even
- * where its moment needs nothing of it.
+ * A read-only object store that reports a failed read as damage if the last check has found the
+ * object unreadable. No manifest of an earlier epoch records that, so a job would otherwise wait
+ * for an object that its point in time may not need.
  */
 record CheckedStore(ObjectStore store, Predicate<String> isUnreadable) implements ObjectStore {
     @Override

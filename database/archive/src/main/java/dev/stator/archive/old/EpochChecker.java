@@ -34,15 +34,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one epoch that the cluster does not write, in rounds. A round has these stages:
+ * Checks an epoch that the cluster no longer writes, but that its backups or recovery windows need.
+ * No archiver reads such an epoch, so damage would otherwise go unnoticed. The check runs in rounds
+ * of three stages:
  *
- * <pre>
- * search    lists the manifests in each place. It ends the round if they are as before, and all was sound
- * manifest  reads the manifest alone, if nothing is known yet
- * parts     reads the parts that were not found sound since the last demand, or in the last day
- * </pre>
+ * <ol>
+ *   <li>It lists the manifests in each location. The round ends here if they are unchanged and
+ *       everything was intact.
+ *   <li>If nothing is known yet, it reads only the manifest, for a first result.
+ *   <li>It reads the run files that were not found intact since the last request, or in the last
+ *       day.
+ * </ol>
  *
- * One thread calls {@link #step}; any thread orders, and asks for the result.
+ * <p>One thread calls {@link #step}. Any thread may give orders and read the result.
  */
 final class EpochChecker implements AutoCloseable {
     static final long ROUND_MICROS = TimeUnit.MINUTES.toMicros(1);
@@ -52,14 +56,16 @@ final class EpochChecker implements AutoCloseable {
 
     static final long PERIOD_MICROS = TimeUnit.DAYS.toMicros(1);
 
-    /** So many rounds in a row must fail, and so many searches find nothing, before it is told. */
+    /** How many rounds in a row must fail, or searches find nothing, before that is reported. */
     private static final int ATTEMPTS = 3;
 
-    /** While something is lost, a pause is so many times as long as the round before it. */
+    /** While something is lost, a pause is this many times as long as the round before it. */
     private static final int PAUSE_FACTOR = 10;
 
     /**
-     * @param cluster the own one
+     * What a checker needs.
+     *
+     * @param cluster the name of this node's cluster
      * @param clock the wall clock in microseconds
      */
     record Setup(Location.Opener locations, String cluster, long memoryBytes, LongSupplier clock) {
@@ -87,7 +93,7 @@ final class EpochChecker implements AutoCloseable {
     private long requestRead;
     private long manifestRead;
 
-    /** The place of the last rounds, which knows for how long a part has been unreadable. */
+    /** The location of the last rounds, which knows for how long a run file has been unreadable. */
     private @Nullable Location monitored;
 
     private @Nullable OldArchive archive;
@@ -111,7 +117,7 @@ final class EpochChecker implements AutoCloseable {
         onIntact = onIntact.andThen(found);
     }
 
-    /** Returns whether that is news. */
+    /** Replaces the order, and returns whether it has changed. */
     boolean order(Order order, long request) {
         CheckRequest before = wanted;
         wanted = new CheckRequest(order, request);
@@ -123,7 +129,8 @@ final class EpochChecker implements AutoCloseable {
     }
 
     /**
-     * Returns whether the last whole check has counted the object as damaged for its failed reads.
+     * Returns whether the last complete check has counted an object as damaged because its reads
+     * failed.
      */
     boolean isUnreadable(OldEpoch old, String name) {
         return unreadable.contains(name)
@@ -213,7 +220,10 @@ final class EpochChecker implements AutoCloseable {
         }
     }
 
-    /** A place that does not answer may have the epoch, or a later state of it. */
+    /**
+     * Finds the location with the epoch's latest manifest. It may fail if a location does not
+     * answer, since that one may have the epoch or a later state of it.
+     */
     private Optional<LocatedEpoch> search() throws IOException {
         Order order = begun.order();
         Optional<LocatedEpoch> best = Optional.empty();
@@ -238,7 +248,9 @@ final class EpochChecker implements AutoCloseable {
         return best;
     }
 
-    /** Returns zero if the place has none, or does not exist. */
+    /**
+     * Returns the number of the latest manifest; zero if the location has none, or does not exist.
+     */
     private long latestManifest(OldEpoch where) throws IOException {
         Location location;
         try {

@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Checks the epochs that backups and windows need beside the present one. It reads the parts of one
- * epoch at a time. One thread calls {@link #step}, which may block, and one gives the orders.
+ * Checks the epochs that backups and recovery windows need beside the current one. It reads the run
+ * files of one epoch at a time. One thread calls {@link #step}, which may block, and one gives the
+ * orders.
  */
 public final class EpochChecks implements AutoCloseable {
     private static final long PAUSE_MILLIS = 500;
@@ -53,7 +54,7 @@ public final class EpochChecks implements AutoCloseable {
         return results;
     }
 
-    /** Returns what the last whole check of an epoch has found. */
+    /** Returns what the last complete check of an epoch has found. */
     Optional<EpochCheck> resultOf(OldEpoch old) {
         return checkers.values().stream()
                 .map(EpochChecker::result)
@@ -64,7 +65,7 @@ public final class EpochChecks implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns the place of an epoch as its readers see it: see {@link CheckedStore}. */
+    /** Returns the location of an epoch as its readers see it: see {@link CheckedStore}. */
     Location locationOf(OldEpoch old) throws IOException {
         Location location = setup.locations().open(old.location());
         Predicate<String> isUnreadable =
@@ -83,7 +84,7 @@ public final class EpochChecks implements AutoCloseable {
             }
         }
         turns.addAll(ordered);
-        // Restores wait for the first look at an epoch.
+        // An epoch's first check has priority, since restores wait for it.
         EpochChecker next =
                 turns.stream()
                         .filter(EpochChecker::isDue)

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Shows one epoch of a place, for reading. The cluster's log objects are hidden, since a later
- * epoch folds and deletes them.
+ * Shows one epoch of a location, for reading. The cluster's log objects are hidden, since a later
+ * epoch compacts and deletes them.
  */
 record EpochFolder(ObjectStore store, String folder) implements ObjectStore {
     static Location of(Location location, OldEpoch old) {

@@ -60,9 +60,9 @@ final class EpochOrder {
     }
 
     /**
-     * Returns the last epoch of a succession.
+     * Returns the last epoch, if all were written one after the other.
      *
-     * @throws IOException if any two are no succession: a later epoch may continue either
+     * @throws IOException if two are not ordered, since a later epoch may continue either
      */
     static long last(String cluster, List<History> all) throws IOException {
         History last = all.getFirst();

@@ -62,14 +62,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the tables and backups of an old archive, by the records of its system group, and says
- * which of them the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
+ * Lists the tables and backups of an old archive, and decides which of them can be restored.
+ *
+ * <p>The cluster may be lost, so its metadata is read from the archived system group. All tables of
+ * a plan are restored to one point in time. Each table or backup is <i>ready</i>, <i>left out</i>
+ * because it was not in use then, or <i>lost</i> because the archive lacks its items.
+ *
+ * <p>Calls block, and fail as an {@link ArchiveReader} does.
  */
 public final class Inventory {
-    /** A healthy cluster's archive is at most so far behind. */
+    /** The most that a healthy cluster's archive lags behind. */
     private static final long LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
 
-    /** A plan has at most so many tables and backups. */
+    /** A plan has at most this many tables and backups. */
     private static final int ENTRIES_MAX = 2_000_000;
 
     private static final String BEING_CREATED = "it was still being created";
@@ -80,10 +85,10 @@ public final class Inventory {
     private final Map<EpochCheck.Id, EpochCheck> checks;
     private @Nullable EpochHistory history;
 
-    /** The moments at which the records of the tables are known. */
+    /** The times at which the records of the tables are known. */
     private final TimeIntervals system;
 
-    /** The archive has nothing of what was asked for. Asking again does not help. */
+    /** The archive does not contain what was requested. A retry does not help. */
     public static final class NotInArchiveException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -93,6 +98,8 @@ public final class Inventory {
     }
 
     /**
+     * Reads a view of an old archive.
+     *
      * @param checks the results for {@link #orders}. A backup whose epoch has none is lost
      */
     public Inventory(
@@ -109,14 +116,14 @@ public final class Inventory {
                 Optional.ofNullable(histories.get(table)).flatMap(history -> history.window(0)));
     }
 
-    /** Returns the moments to which a table can be restored. */
+    /** Returns the times to which a table can be restored. */
     public TimeIntervals timesOf(TableRecord record) {
         return timesOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
     }
 
     /**
-     * Returns whether damage has taken moments from a table's window in this epoch, and no operator
-     * has accepted that.
+     * Returns whether damage has taken times from a table's recovery window in this epoch, and no
+     * operator has accepted that.
      */
     public boolean isDamaged(TableRecord record) {
         long fromMicros = promisedMicros(record);
@@ -129,8 +136,9 @@ public final class Inventory {
     }
 
     /**
-     * Returns whether the cluster has promised a window of the table. The default archive takes a
-     * table only while it has point-in-time recovery or a backup, and ends when no table has.
+     * Returns whether the cluster has promised a recovery window of the table. The default archive
+     * takes a table only while it has point-in-time recovery or a backup, and ends when no table
+     * has.
      */
     public boolean isPromised(TableRecord record) {
         return isArchived(record.id())
@@ -144,7 +152,7 @@ public final class Inventory {
 
     /**
      * Returns whether the archive has lacked a table's writes for longer than a healthy one does.
-     * That includes a table which has never got a moment.
+     * That includes a table which has never been restorable.
      */
     public boolean isBehind(TableRecord record) {
         if (whyClosed(record).isPresent() || record.status() == TableStatus.CREATING) {
@@ -156,7 +164,8 @@ public final class Inventory {
     }
 
     /**
-     * Returns when a table began to serve clients, or zero if a clock that was ahead has said so.
+     * Returns when a table began to serve clients, or zero if that time came from a clock that was
+     * ahead.
      */
     private long sinceMillis(TableDescriptor table) {
         long millis = table.completeSinceMillis();
@@ -167,10 +176,11 @@ public final class Inventory {
     }
 
     /**
-     * Makes the plan of a restore. What it cannot bring back is lost, promised or not.
+     * Plans a restore. What it cannot restore counts as lost, even if the cluster has not promised
+     * it.
      *
-     * @param atMillis empty for the latest moment that is whole
-     * @param names each a table's name or ACCOUNT/NAME; none for all
+     * @param atMillis empty for the latest time at which the tables are restorable
+     * @param names each a table's name or ACCOUNT/NAME; empty for all
      */
     public Plan plan(Optional<Long> atMillis, List<String> names) throws IOException {
         Plan plan = plan(atMillis, names, _ -> true);
@@ -186,7 +196,7 @@ public final class Inventory {
                 plan.entries().stream().map(each -> forRestore(each, restored)).toList());
     }
 
-    /** A system backup that was being created stands for a table that no other entry has. */
+    /** Reports an unfinished system backup as lost, unless another entry restores its table. */
     private static PlanEntry forRestore(PlanEntry planned, Set<TableIdentity> restored) {
         return planned instanceof OldBackup(Entry entry, Backup backup)
                         && entry.state() == State.LEFT_OUT
@@ -205,7 +215,8 @@ public final class Inventory {
     }
 
     /**
-     * Lists everything, as of the latest moment at which the {@link #isPromised} tables are whole.
+     * Lists everything, as of the latest time at which the {@link #isPromised} tables are
+     * restorable.
      */
     public Plan promised() throws IOException {
         return plan(Optional.empty(), List.of(), this::isPromised);
@@ -265,7 +276,8 @@ public final class Inventory {
     }
 
     /**
-     * Returns the open tables of a moment or the latest. From now on, their damage does not count.
+     * Returns the tables that were in use at a time, or at the latest time. This inventory ignores
+     * their damage from now on.
      */
     public List<OldTable> tablesDespiteDamage(Optional<Long> atMillis) throws IOException {
         histories.replaceAll((_, table) -> table.without(List.of()));
@@ -296,7 +308,7 @@ public final class Inventory {
         return damageOf(record.id()).stream().anyMatch(loss -> loss.toMicros() >= nextMicros);
     }
 
-    /** Returns what damage takes from a moment, if any does. */
+    /** Describes the damage that affects a table at a time, if there is any. */
     private Optional<String> damageAt(TableId table, long micros) {
         return Optional.ofNullable(histories.get(table))
                 .map(kept -> new TableLosses(view.manifest(), kept))
@@ -306,7 +318,10 @@ public final class Inventory {
                                 + "; 'stator recover --archive' gives the other items");
     }
 
-    /** A damaged table does not take the sound ones back in time. */
+    /**
+     * Returns the latest time at which the tables are restorable. A damaged table does not force an
+     * earlier time on the intact ones.
+     */
     private long latestRestorable(List<TableRecord> tables) {
         List<TableRecord> open =
                 tables.stream().filter(record -> whyClosed(record).isEmpty()).toList();
@@ -326,7 +341,7 @@ public final class Inventory {
                 SystemItems::decodeTable);
     }
 
-    /** Reads the newest records of a range, whatever moment a plan has. */
+    /** Reads the newest records of a range, whatever time a plan has. */
     private <T> List<T> newest(KeyRange range, Function<Item, T> decode) throws IOException {
         reader.refresh(TableId.NONE);
         Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(GroupId.SYSTEM);
@@ -365,7 +380,10 @@ public final class Inventory {
         return history;
     }
 
-    /** Returns the other epochs that the windows need, and the backups of the named tables. */
+    /**
+     * Returns the orders to check the other epochs that the recovery windows and the named tables'
+     * backups need.
+     */
     public List<EpochCheck.Order> orders(List<String> names) throws IOException {
         return history()
                 .orders(
@@ -376,7 +394,7 @@ public final class Inventory {
                         view.writtenMillis());
     }
 
-    /** Names the earlier epochs that have some of these moments. */
+    /** Names the earlier epochs that have some of these times. */
     private Stream<String> earlierEpochs(long fromMillis, long toMillis) throws IOException {
         return history().record().earlier().stream()
                 .filter(each ->
@@ -395,10 +413,11 @@ public final class Inventory {
     }
 
     /**
-     * Returns the moments that earlier epochs have lost of a table's window, or that were not read.
+     * Returns the times that earlier epochs have lost of a table's recovery window, or that were
+     * not read.
      */
     public List<Loss> lossesOf(TableRecord record) throws IOException {
-        // Unlike a cluster, a single look cannot wait for a store.
+        // Unlike a running cluster, a single check cannot wait for an object store.
         Map<EpochCheck.Id, EpochCheck> ended = new HashMap<>(checks);
         ended.replaceAll((_, check) -> check.isComplete() ? check : check.asMissing());
         EpochHistory all = new EpochHistory(history().record(), history().locations(), ended);
@@ -424,8 +443,8 @@ public final class Inventory {
     }
 
     /**
-     * Returns the backups by their newest records. The archive has the record with its moment
-     * before a backup is called available.
+     * Returns the backups by their newest records. The archive has the record with its restore
+     * point before a backup is called available.
      */
     public List<OldBackup> backups() throws IOException {
         Set<Pin> restorable = new HashSet<>();
@@ -468,8 +487,8 @@ public final class Inventory {
         if (location.equals(here) && restorable.contains(pin)) {
             return planned(adopted, State.READY, "");
         }
-        // The record that calls it available may not have reached the archive. So a backup is
-        // left out as being created only where no damage can explain that its moment is missing.
+        // The record that calls it available may not have reached the archive. So a backup is left
+        // out as being created only where no damage can explain that its restore point is missing.
         if (!location.equals(here)) {
             return switch (history().verdict(restorePoint)) {
                 case RestorePointVerdict.Intact _ ->
@@ -503,7 +522,7 @@ public final class Inventory {
             return planned(backup, State.LEFT_OUT, BEING_CREATED);
         }
         TableHistory history = histories.get(restorePoint.table());
-        // A deleted backup loses its pin before the archive hears that its record is gone.
+        // A deleted backup loses its pin before the archive learns that its record is gone.
         boolean isDeleted =
                 !backup.isLost()
                         && view.damage().isEmpty()
@@ -558,7 +577,7 @@ public final class Inventory {
     }
 
     private static boolean isChosen(TableDescriptor table, List<String> names) {
-        // At any moment each transaction is whole or absent, so a new cluster needs no old ledger.
+        // At any time each transaction is complete or absent, so a new cluster needs no old ledger.
         return !table.accountId().equals(SystemAccount.ID)
                 && !CanaryAccount.owns(table)
                 && (names.isEmpty()
@@ -651,7 +670,10 @@ public final class Inventory {
                 record);
     }
 
-    /** Damage may have taken the records of the last tables, which the plan then cannot name. */
+    /**
+     * Describes the archive's damage. It may include the records of the newest tables, which the
+     * plan then cannot name.
+     */
     private List<String> damage(List<TableRecord> newest) {
         List<String> damage = new ArrayList<>(view.damage());
         Set<TableId> named = new HashSet<>();

@@ -33,18 +33,18 @@ public record Location(String name, ObjectStore store, BlockSeal seal) {
     /** How many clusters an error names. */
     private static final int NAMED_MAX = 20;
 
-    /** Opens places by their names. */
+    /** Opens locations by their names. */
     public interface Opener {
         /**
-         * Sends no request.
+         * Opens a location, without sending a request.
          *
-         * @throws IOException if the name is not that of a place
+         * @throws IOException if the name is not that of a location
          */
         Location open(String name) throws IOException;
     }
 
     /**
-     * An epoch with its latest manifest that is sound.
+     * An epoch with its latest manifest that is intact.
      *
      * @param manifest empty if it has none
      * @param damage what is wrong with the later manifests
@@ -56,11 +56,11 @@ public record Location(String name, ObjectStore store, BlockSeal seal) {
     }
 
     /**
-     * Finds the epoch that is meant.
+     * Finds the epoch that an operator has chosen.
      *
      * @param cluster empty for the only one besides {@code own}
-     * @param epoch empty for the last of a succession
-     * @throws IOException also if there is none, or the choice is not clear
+     * @param epoch empty for the one that was written last
+     * @throws IOException if there is none, or the choice is ambiguous
      */
     public OldEpoch find(Optional<String> cluster, Optional<Long> epoch, String own)
             throws IOException {
@@ -134,7 +134,10 @@ public record Location(String name, ObjectStore store, BlockSeal seal) {
         return clusters;
     }
 
-    /** Epochs sort before the log objects. */
+    /**
+     * Returns whether a folder has an epoch. One name suffices, since epochs sort before the log
+     * objects.
+     */
     private boolean hasEpoch(String folder) throws IOException {
         return store.list(folder + "/", "", 1).stream()
                 .map(first -> first.name().split("/", -1))

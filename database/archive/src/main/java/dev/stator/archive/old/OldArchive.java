@@ -36,30 +36,33 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One epoch of an old archive, brought to the last state that its objects allow. It goes through
- * these stages, a bounded step at a time:
+ * One epoch of an old archive, brought to the latest state that its objects allow. The archive
+ * itself is never changed: new objects go into an {@link OverlayStore}. There are three stages,
+ * each in bounded steps:
  *
- * <pre>
- * load    reads the latest manifest that is sound
- * check   reads the parts that may be bad, or all if that is asked for
- * fold    notes the damage, folds the remaining log objects, and publishes a {@link View}
- * </pre>
+ * <ol>
+ *   <li><i>Load</i> reads the latest intact manifest.
+ *   <li><i>Check</i> reads the run files that may be bad, or all of them on request.
+ *   <li><i>Compact</i> records the damage, compacts the remaining log objects, and publishes a
+ *       {@link View}.
+ * </ol>
  *
- * The cluster may still run, and delete what it has merged or folded. So a bad object sends it back
- * to the load, and counts only if the latest manifest still needs it. One thread calls {@link
- * #step} and {@link #readAgain}; any thread calls the rest.
+ * <p>The old cluster may still run, and delete what it has merged or compacted. So a bad object
+ * causes a new load, and counts as damage only if the latest manifest still needs it.
+ *
+ * <p>One thread calls {@link #step} and {@link #readAgain}; any thread calls the rest.
  */
 public final class OldArchive implements AutoCloseable {
-    /** After so many folds that a running archivist has overtaken, its manifest alone is used. */
+    /** After a running archiver has overtaken this many compactions, only its manifest is used. */
     private static final int COMPACTIONS_MAX = 3;
 
     private static final int MIB_SHIFT = 20;
 
     /**
-     * What can be read. An earlier view stays readable while the next is made.
+     * A readable state of the epoch. An earlier view stays readable while the next is built.
      *
      * @param epoch has the manifest, and is read as any other
-     * @param writtenMillis when the old cluster published its last sound manifest
+     * @param writtenMillis when the old cluster published its last intact manifest
      * @param damage what is wrong, in sentences
      */
     public record View(
@@ -80,10 +83,10 @@ public final class OldArchive implements AutoCloseable {
     /** The objects that readers have found missing or altered, and that are not checked since. */
     private final Set<String> suspects = new ConcurrentSkipListSet<>();
 
-    /** How often readers have found each object so. */
+    /** How often readers have found each object missing or altered. */
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
-    /** What the checks have found, by the name of the part. */
+    /** What the checks have found, by the name of the run file. */
     private final Map<String, Optional<Damage>> checked = new HashMap<>();
 
     private final Deque<UncheckedFile> unchecked = new ArrayDeque<>();
@@ -109,7 +112,9 @@ public final class OldArchive implements AutoCloseable {
     private record UncheckedFile(SortedRun sortedRun, int index) {}
 
     /**
-     * @param memoryBytes what it holds, roughly
+     * Reads nothing before the first step.
+     *
+     * @param memoryBytes the approximate bound of its heap
      */
     public OldArchive(Location location, OldEpoch old, long memoryBytes) {
         this.location = location;
@@ -122,10 +127,10 @@ public final class OldArchive implements AutoCloseable {
     }
 
     /**
-     * Lets the check go on from that of an earlier process.
+     * Lets the check continue from that of an earlier process.
      *
-     * @param earlier whether the part of this name was found sound, and is not read again
-     * @param found takes the name of each part that is found sound
+     * @param earlier whether the run file of this name was found intact, and is not read again
+     * @param found takes the name of each run file that is found intact
      */
     public void resumeCheck(Predicate<String> earlier, Consumer<String> found) {
         wasIntact = earlier;
@@ -168,14 +173,16 @@ public final class OldArchive implements AutoCloseable {
         return true;
     }
 
-    /** Checks the parts again that readers have found bad, since they may be back. */
+    /**
+     * Checks the files again that readers have found bad, since an operator may have restored them.
+     */
     void recheck() {
         if (isCurrent() && suspects.addAll(failures.keySet())) {
             mustLoad = true;
         }
     }
 
-    /** Returns the last view, also if another is on its way. */
+    /** Returns the latest view, even while the next is being built. */
     public Optional<View> view() {
         return Optional.ofNullable(view);
     }
@@ -198,7 +205,7 @@ public final class OldArchive implements AutoCloseable {
      * Does the next piece of work, unless the view is current.
      *
      * @param nowMicros the wall clock
-     * @throws IOException if the store does not answer or a key is missing; it can be repeated
+     * @throws IOException if the store does not answer or a key is missing; it can be retried
      */
     public void step(long nowMicros) throws IOException {
         if (mustLoad) {
@@ -277,7 +284,7 @@ public final class OldArchive implements AutoCloseable {
 
     private FinalCompaction beginCompaction(long nowMicros) {
         progress = "applying the last log objects";
-        // Each fold has a number of its own, so that no name of a layer is used twice.
+        // Each compaction has a number of its own, so that no name of a sorted run is used twice.
         number = Math.max(number, published.head().number()) + 1;
         Manifest.Head head = new Manifest.Head(Manifest.VERSION, number, 0, nowMicros, 0, 0);
         FinalCompaction begun =
@@ -296,8 +303,9 @@ public final class OldArchive implements AutoCloseable {
     }
 
     /**
-     * Log objects name no epoch. Where the cluster has had several, a run counts only if this one
-     * alone has folded some of it: another history has used the same LSNs for other entries.
+     * Returns whether a log object belongs to this epoch, which its name does not show. If the
+     * cluster has had several epochs, an incarnation counts only if this epoch alone has compacted
+     * some of its objects. Another history has used the same LSNs for other entries.
      */
     private boolean belongs(LogObjectName name) {
         return compactions < COMPACTIONS_MAX
@@ -368,7 +376,8 @@ public final class OldArchive implements AutoCloseable {
 
     /**
      * Returns whether another epoch is known not to be the cluster's latest. What the cluster still
-     * needs of such a one is judged backup by backup and table by table, as losses can be accepted.
+     * needs of such an epoch is judged backup by backup and table by table, as losses can be
+     * accepted.
      */
     private boolean hasEndedBefore(Epoch other) throws IOException {
         Sharing.OtherEpoch seen = published.sharing().seen(other.number()).orElse(null);
@@ -432,12 +441,15 @@ public final class OldArchive implements AutoCloseable {
         } catch (DamagedObjectException e) {
             return Optional.ofNullable(e.getMessage());
         } catch (MissingObjectException _) {
-            // The archivist has deleted it, or has not written it.
+            // The archiver has deleted it, or has not written it.
         }
         return Optional.empty();
     }
 
-    /** A reader of the view before goes on with the new manifest. */
+    /**
+     * Deletes the overlay's objects that a manifest does not need. Readers of the previous view
+     * continue with that manifest.
+     */
     private void deleteAllBut(Manifest manifest) throws IOException {
         Set<String> needed = new HashSet<>();
         String own = new Manifests(epoch).nameOf(manifest.head().number());

@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The old archives that one node has open, for the queries of operators and for the worker of jobs.
- * One thread calls {@link #step}, which may block; any thread calls the rest. What nobody has used
- * for some minutes is closed.
+ * One thread calls {@link #step}, which may block; any thread calls the rest. An archive that is
+ * unused for some minutes is closed.
  */
 public final class OldArchives implements OldArchivePort, AutoCloseable {
     private static final int ARCHIVES_MAX = 4;
     private static final int QUERIES_MAX = 8;
 
-    /** A query fails when the store has failed so often in a row. */
+    /** A query fails when the store has failed this often in a row. */
     private static final int FAILURES_MAX = 30;
 
     private static final long RETRY_MICROS = TimeUnit.SECONDS.toMicros(2);
@@ -53,7 +53,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     /** The other epochs that the backups of queries need. Only the stepping thread uses it. */
     private final Map<RunningQuery, OtherEpochs> folders = new LinkedHashMap<>();
 
-    /** An open archive. But for the volatile fields, only the stepping thread uses it. */
+    /** An open archive. Except for the volatile fields, only the stepping thread uses it. */
     private static final class OpenArchive {
         final OldArchive archive;
         volatile long usedMicros;
@@ -65,12 +65,12 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         /** What the checks had found when a job last asked. */
         volatile Optional<EpochCheck> check = Optional.empty();
 
-        /** Whether an object that the view does without may be back. */
+        /** Whether an object that the view lacks may have been restored. */
         volatile boolean isOutdated;
 
         boolean isRenewed;
 
-        /** The command for which the archive was last read anew. */
+        /** The id of the command for which the archive was last reloaded. */
         @Nullable Long invocation;
 
         OpenArchive(OldArchive archive) {
@@ -91,7 +91,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     /**
-     * @param memoryBytes what the fold of one archive holds
+     * @param memoryBytes the heap for the compaction of one archive
      * @param clock the wall clock in microseconds
      * @param wake makes the next step due
      */
@@ -110,7 +110,9 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         checks = new EpochChecks(setup, wake);
     }
 
-    /** Returns the checks, which have steps of their own, since a former store may be silent. */
+    /**
+     * Returns the checks, which have steps of their own, since a former store may be unresponsive.
+     */
     public EpochChecks checks() {
         return checks;
     }
@@ -191,7 +193,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     private synchronized OpenArchive add(OldEpoch old, OpenArchive open) throws IOException {
-        // The cluster's earlier epochs have no log objects to fold, and hold only a manifest.
+        // The cluster's earlier epochs have no log objects to compact, and hold only a manifest.
         if (!old.cluster().equals(ownCluster)
                 && archives.keySet().stream()
                                 .filter(each -> !each.cluster().equals(ownCluster))
@@ -206,7 +208,10 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         return archives.computeIfAbsent(old, _ -> open);
     }
 
-    /** Does a bounded piece of each work, and returns the milliseconds until the next step. */
+    /**
+     * Does a bounded piece of work for each archive and query, and returns the milliseconds until
+     * the next step.
+     */
     public long step() throws IOException {
         closeUnused();
         boolean hasWorked = false;
@@ -252,7 +257,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
             open.failure = null;
             open.failures = 0;
         } catch (IOException | RuntimeException e) {
-            // What an operator names as an archive must not stop the node.
+            // Whatever an operator names as an archive, its content must not stop the node.
             open.failure = e instanceof IOException failure ? failure : new IOException(e);
             open.failures++;
             open.failedMicros = clock.getAsLong();
@@ -366,7 +371,8 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         queries.values().removeIf(state -> Math.abs(nowMicros - state.usedMicros) > UNUSED_MICROS);
         List<OpenArchive> unused = new ArrayList<>();
         for (OpenArchive open : archives.values()) {
-            // A job holds its cursor for long, and shows itself only by its reads.
+            // A job keeps its cursor for a long time, so only its reads show that the archive is in
+            // use.
             if (open.archive.isCurrent() && open.reads != open.archive.reads()) {
                 open.reads = open.archive.reads();
                 open.usedMicros = nowMicros;

@@ -8,7 +8,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 
-/** Reads the moments of old archives for the worker of jobs, and passes all others on. */
+/** Reads the items of jobs from old archives, and delegates reads of the cluster's own archive. */
 public final class OldSource implements ItemSource {
     private final ItemSource own;
     private final OldArchives archives;
@@ -47,8 +47,9 @@ public final class OldSource implements ItemSource {
     }
 
     /**
-     * No archivist brings a moment that is not reached yet. A bad object may hold later versions
-     * only, or a running archivist may have replaced it, so the next view decides about it.
+     * Decides whether a failure is permanent. A time that is not reached is lost, since no archiver
+     * will add it. A bad object may hold only later versions, or a running archiver may have
+     * replaced it, so the next view decides.
      */
     private IOException classify(IOException failure, OldArchive archive) {
         if (failure instanceof ItemsLostException

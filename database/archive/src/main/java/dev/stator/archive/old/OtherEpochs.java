@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /** Checks once the epochs that an {@link Inventory} needs beside its own. One thread uses it. */
 public final class OtherEpochs implements AutoCloseable {
-    /** The result is final, so a store that fails quickly gets so many more attempts. */
+    /** The result is final, so a store that fails quickly gets this many more attempts. */
     private static final int RETRIES_MAX = 10;
 
     private static final long RETRY_MICROS_MAX = TimeUnit.SECONDS.toMicros(30);

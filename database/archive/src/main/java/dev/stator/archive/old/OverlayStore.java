@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lies over an old archive and keeps all that is created to itself: on the heap up to a bound, and
- * then in a temporary directory. It shows its own manifests in place of the archive's.
+ * Wraps an old archive's object store, and keeps new objects out of it: on the heap up to a bound,
+ * and then in a temporary directory. Its own manifests hide the archive's.
  */
 final class OverlayStore implements ObjectStore, AutoCloseable {
     private final ObjectStore archive;

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Moments to which something can be restored. A millisecond stands for its last microsecond.
+ * A set of restorable points in time. A millisecond stands for its last microsecond.
  *
- * @param intervals in order, and apart from each other
+ * @param intervals disjoint, and in order
  */
 public record TimeIntervals(List<Interval> intervals) {
     private static final long MICROS = 1_000;
@@ -24,13 +24,14 @@ public record TimeIntervals(List<Interval> intervals) {
         intervals = List.copyOf(intervals);
     }
 
-    /** Consecutive moments, both ends included. */
+    /** An interval of time, both ends included. */
     public record Interval(long fromMillis, long toMillis) {}
 
     /**
-     * A table that the choice of a moment considers.
+     * The restorable times of one table.
      *
-     * @param sinceMillis when it began to serve clients; no earlier moment needs it
+     * @param sinceMillis when it began to serve clients; a restore to an earlier time does not need
+     *     it
      */
     record TableTimes(long sinceMillis, TimeIntervals times) {}
 
@@ -67,7 +68,7 @@ public record TimeIntervals(List<Interval> intervals) {
         return intervals.isEmpty();
     }
 
-    /** Returns zero if there is no moment. */
+    /** Returns the latest time, or zero if the set is empty. */
     public long latestMillis() {
         return isEmpty() ? 0 : intervals.getLast().toMillis();
     }
@@ -77,7 +78,7 @@ public record TimeIntervals(List<Interval> intervals) {
                 .anyMatch(each -> each.fromMillis() <= millis && millis <= each.toMillis());
     }
 
-    /** Returns the moments from one up to another, both included. */
+    /** Returns the times within an interval, both ends included. */
     TimeIntervals within(long fromMillis, long toMillis) {
         List<Interval> kept = new ArrayList<>();
         intervals.forEach(each ->
@@ -89,12 +90,11 @@ public record TimeIntervals(List<Interval> intervals) {
     }
 
     /**
-     * Returns the latest of these moments at which all tables are whole. If there is none, it is
-     * the latest at which the fewest are not. A table without any moment has no say, since no
-     * moment would bring it back.
+     * Returns the latest of these times at which all tables are restorable, or else the latest at
+     * which the most are. A table without any restorable time is ignored.
      */
     long latestRestorable(List<TableTimes> tables) {
-        // How the number of tables that are not whole changes at each moment.
+        // How the number of tables that are not restorable changes at each time.
         NavigableMap<Long, Integer> changes = new TreeMap<>();
         NavigableSet<Long> ends = new TreeSet<>();
         for (TableTimes table : tables) {

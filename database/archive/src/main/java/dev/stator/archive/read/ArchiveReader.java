@@ -27,7 +27,7 @@ public final class ArchiveReader {
     private final long memoryBytes;
     private final LatestManifest latest;
 
-    /** The chains of the manifest with the number below. */
+    /** The archived logs of the manifest {@link #indexedManifest}. */
     private final Map<GroupId, TableLog> logs = new HashMap<>();
 
     private long indexedManifest;
@@ -43,7 +43,10 @@ public final class ArchiveReader {
     public record Lsns(long lowest, long reached) {}
 
     /**
-     * @param memoryBytes what one read holds, roughly; it needs one block of each layer at least
+     * Creates a reader.
+     *
+     * @param memoryBytes the approximate heap of one read, which needs at least one block of each
+     *     sorted run
      */
     public ArchiveReader(Epoch epoch, long memoryBytes) {
         this.epoch = epoch;
@@ -52,8 +55,8 @@ public final class ArchiveReader {
     }
 
     /**
-     * Goes on to what the latest manifest has of a table. It costs one request where there is no
-     * newer one.
+     * Loads the latest manifest's state of a table. It costs one request if there is no newer
+     * manifest.
      */
     public void refresh(TableId table) throws IOException {
         latest.refresh(table);
@@ -65,9 +68,9 @@ public final class ArchiveReader {
     }
 
     /**
-     * Reads the items that a range of a table had at a moment, by the latest manifest.
+     * Reads the items that a range of a table had at a point in time, by the latest manifest.
      *
-     * @throws NotRestorableException if neither a window nor a pin has the moment
+     * @throws NotRestorableException if neither a recovery window nor a pin has the time
      */
     public ArchivedItems at(TableId table, KeyRange range, long micros) throws IOException {
         refresh(table);
@@ -87,7 +90,7 @@ public final class ArchiveReader {
      * #refresh}. The range may have keys that the group has given to a child since.
      *
      * @throws NotRestorableException if the LSN is not among {@link #lsnsOf}, or such a child's
-     *     chain does not go back to it
+     *     archived log does not go back to it
      */
     public ArchivedItems atLsn(GroupId group, KeyRange range, long lsn) throws IOException {
         VersionSelection.Source source =
@@ -100,8 +103,8 @@ public final class ArchiveReader {
     }
 
     /**
-     * Returns what the manifest of the last {@link #refresh} has of a group, or empty if the group
-     * waits for a base.
+     * Returns the LSNs at which a group can be read as of the last {@link #refresh}, or empty if
+     * the group waits for a full copy.
      */
     public Optional<Lsns> lsnsOf(GroupId group) {
         ArchivedLog log =

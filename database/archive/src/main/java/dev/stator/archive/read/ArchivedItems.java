@@ -31,7 +31,7 @@ public final class ArchivedItems {
     private PlacementKey placementKey;
     private VersionSelection.Ranks ranks = new VersionSelection.Ranks(0, 0);
 
-    /** Whether the version that gives that key has been read. */
+    /** Whether that key's visible version has been read. */
     private boolean isDecided;
 
     ArchivedItems(
@@ -59,10 +59,10 @@ public final class ArchivedItems {
     }
 
     /**
-     * Returns the next item, or null at the end. A call that has failed can be repeated. Where a
-     * merge has replaced a layer, the read goes on with the latest manifest.
+     * Returns the next item, or null at the end. A call that has failed can be retried. Where a
+     * merge has replaced a sorted run, the read continues with the latest manifest.
      *
-     * @throws NotRestorableException if that manifest does not give the rest any more
+     * @throws NotRestorableException if that manifest can no longer restore the rest
      * @throws MissingObjectException if an object of the latest manifest is missing
      * @throws DamagedObjectException if one is altered
      */

@@ -26,7 +26,10 @@ final class LatestManifest {
         return excerpt;
     }
 
-    /** Damage is a passing failure here, because the archivist publishes another manifest. */
+    /**
+     * Reads a newer manifest if there is one. Damage is a transient failure here, because the
+     * archiver publishes another manifest.
+     */
     void refresh(TableId table) throws IOException {
         long known = get().head().number() - (excerpt.covers(table) ? 0 : 1);
         try {

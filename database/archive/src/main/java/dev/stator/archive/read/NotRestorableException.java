@@ -2,7 +2,7 @@ package dev.stator.archive.read;
 
 import java.io.IOException;
 
-/** The latest manifest does not give the moment or the LSN that is asked for. */
+/** The latest manifest cannot restore the requested point in time or LSN. */
 public final class NotRestorableException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -18,7 +18,8 @@ public final class NotRestorableException extends IOException {
     }
 
     /**
-     * Returns whether the archive has not come so far yet, so that a later manifest may give it.
+     * Returns whether the archive has not reached that point yet, so that a later manifest may have
+     * it.
      */
     public boolean isPending() {
         return isPending;

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Says which versions of a table a read takes from the layers of one manifest.
+ * Selects which versions of a table a read takes from the sorted runs of one manifest.
  *
  * @param ranks by the first key of each slice of the table
  */
@@ -83,7 +83,8 @@ record VersionSelection(
                 KeySlices.within(KeySlices.of(all, Span::range), range);
         for (var slice : slices.entrySet()) {
             List<Span> spans = slice.getValue();
-            // A base must not hide the contradicted span before it, which may be the right one.
+            // A full copy must not hide the contradicted span before it, which may be the right
+            // one.
             OptionalLong floor =
                     spans.stream()
                             .filter(span -> span.contains(micros))
@@ -123,7 +124,7 @@ record VersionSelection(
                 "no recovery window of " + table.id() + " has " + time + cause);
     }
 
-    /** Returns whether the newest span of a slice begins after the moment. */
+    /** Returns whether the newest span of a slice begins after the time. */
     private static boolean isPassed(List<Span> spans, long micros) {
         return spans.stream()
                 .max(Comparator.comparingLong(Span::floor).thenComparingLong(Span::fromMicros))
@@ -131,7 +132,10 @@ record VersionSelection(
                 .isPresent();
     }
 
-    /** Keys that the group has given away since must be in chains that go on from its floor. */
+    /**
+     * Selects a group's versions at an LSN. Keys that have been split off since must be in archived
+     * logs with the same floor.
+     */
     static VersionSelection atLsn(TableHistory table, ArchivedLog log, KeyRange range, long lsn)
             throws NotRestorableException {
         Span span = log.span();
@@ -142,7 +146,8 @@ record VersionSelection(
             throw notAt(log.group(), lsn);
         }
         for (ArchivedLog other : table.logs()) {
-            // A child that the chain does not know of yet may have hidden what the LSN needs.
+            // A child that the archived log does not know of yet may have hidden what the LSN
+            // needs.
             if (other.exactFromLsn() > lsn
                     && other.span() != null
                     && other.span().range().intersect(range).isPresent()) {

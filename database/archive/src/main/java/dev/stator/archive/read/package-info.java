@@ -1,4 +1,4 @@
-/** Reads a table at a moment, or a partition at an LSN, from the archive. */
+/** Reads a table at a point in time, or a partition at an LSN, from the archive. */
 @NullMarked
 package dev.stator.archive.read;
 

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #read} blocks, and one thread calls it. Any thread may call the other methods.
  */
 public final class ScrubArchiveReader {
-    /** Beyond this bound the oldest goes. The next pass over its partition finds it again. */
+    /**
+     * Beyond this bound the oldest contradiction is dropped. The next scrub of its partition finds
+     * it again.
+     */
     static final int CONTRADICTIONS_MAX = 256;
 
     /** A manifest is used for this long, so that its requests do not grow with the groups. */
@@ -45,7 +48,7 @@ public final class ScrubArchiveReader {
     private final LongSupplier clock;
     private final ScrubOrders orders = new ScrubOrders();
 
-    /** The LSN of each contradiction, until a read sees its base. Guarded by this object. */
+    /** The LSN of each contradiction, until a read sees its full copy. Guarded by this object. */
     private final SequencedMap<GroupId, Long> contradictions = new LinkedHashMap<>();
 
     /** The epoch that the contradictions are about. Guarded by this object. */
@@ -96,7 +99,9 @@ public final class ScrubArchiveReader {
         }
     }
 
-    /** Returns whether the group's copy is contradicted, and forgets that once it has a base. */
+    /**
+     * Returns whether the group's copy is contradicted, and forgets that once it has a full copy.
+     */
     private synchronized boolean isContradicted(GroupId group, long lowestLsn) {
         Long lsn = contradictions.get(group);
         if (lsn != null && (lsn <= lowestLsn || contradictedEpoch != readEpoch)) {

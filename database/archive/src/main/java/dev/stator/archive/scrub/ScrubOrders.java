@@ -5,14 +5,20 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/** What auto-admin's orders have told a node of the epoch and its tables. Any thread may call. */
+/** What a node knows of the epoch and its tables from auto-admin's orders. Any thread may call. */
 final class ScrubOrders {
-    /** The first orders after a question may have been sent before it. */
+    /**
+     * How many orders must arrive after a table was looked up. The first may have been sent before
+     * the lookup.
+     */
     private static final int ORDERS_AWAITED = 2;
 
     private @Nullable ArchiveOrders last;
 
-    /** Orders have come since a table of this id existed, so they know all tables up to it. */
+    /**
+     * The orders account for all tables up to this id, because they were sent after that table was
+     * created.
+     */
     private long knownId;
 
     private long askedId;
@@ -25,7 +31,7 @@ final class ScrubOrders {
         }
     }
 
-    /** Returns zero while none is known. */
+    /** Returns the epoch, or zero while none is known. */
     synchronized long epoch() {
         return last == null ? 0 : last.epoch();
     }

@@ -8,20 +8,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is wrong with a part.
+ * What is wrong with a run file.
  *
  * @param cause a sentence that names the object
- * @param lost has the keys of the blocks that cannot be read. It is empty if the part's copy has
- *     them, or if only its index is damaged
+ * @param lost has the keys of the blocks that cannot be read. It is empty if the run file's copy
+ *     has them, or if only its index is damaged
  */
 public record Damage(boolean isMissing, String cause, List<Keys> lost) {
     public Damage {
         lost = List.copyOf(lost);
     }
 
-    /** The keys of a layer from one up to below another. */
+    /** A range of a sorted run's keys, which excludes its end. */
     public record Keys(Bytes from, Bytes end) {
-        /** Returns a range with short bounds that has both keys, or all keys with these bounds. */
+        /**
+         * Returns a range with short bounds that contains both keys, and all keys with the same
+         * bounds.
+         */
         static Keys between(Bytes first, Bytes last) {
             return new Keys(SortedRunKey.bound(first), SortedRunKey.above(last));
         }
@@ -34,7 +37,7 @@ public record Damage(boolean isMissing, String cause, List<Keys> lost) {
             return from.compareTo(otherEnd) < 0 && otherFrom.compareTo(end) < 0;
         }
 
-        /** Returns those that belong to a table, if there are any. */
+        /** Returns the keys of this range that belong to a table, if there are any. */
         public Optional<KeyRange> of(TableId table) {
             if (!overlaps(
                     SortedRunKey.of(table, PlacementKey.FIRST),

@@ -5,28 +5,28 @@ import dev.stator.archive.objects.ObjectStore;
 import java.util.HexFormat;
 
 /**
- * The place of one history of a cluster in an object store.
+ * The location of one history of a cluster in an object store.
  *
  * @param cluster the first part of the names of all objects of the cluster, without a slash
  */
 public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long number) {
-    /** Ends the name of an object that has the same bytes as the one without this ending. */
+    /** The suffix of an object's second copy. */
     public static final String COPY = ".copy";
 
-    /** An object is read so often before a bad answer of the store is taken for damage. */
+    /** How often an object is read before a bad answer of the store counts as damage. */
     public static final int READS = 3;
 
-    /** Returns what the names of the epoch's objects begin with. */
+    /** Returns the name prefix of the epoch's objects. */
     public String prefix() {
         return cluster + "/" + digits(number) + "/";
     }
 
-    /** Returns what the names of the parts of all layers begin with. */
+    /** Returns the name prefix of all run files. */
     public String sortedRunsPrefix() {
         return prefix() + "layers/";
     }
 
-    /** Returns what the names of a layer's parts begin with. */
+    /** Returns the name prefix of one sorted run's files. */
     public String prefixOf(SortedRun.Id sortedRun) {
         return sortedRunsPrefix()
                 + digits(sortedRun.manifest())
@@ -36,7 +36,7 @@ public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long numb
     }
 
     /**
-     * Returns the same place with a seal that compresses less and sooner, for short-lived layers.
+     * Returns this epoch with a seal that compresses less and faster, for short-lived sorted runs.
      */
     public Epoch quick() {
         return new Epoch(store, seal.quick(), cluster, number);
@@ -46,7 +46,7 @@ public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long numb
         return prefixOf(sortedRun) + HexFormat.of().toHexDigits(file);
     }
 
-    /** Returns a number as names have it, so that names sort as their numbers do. */
+    /** Formats a number for use in names, so that names sort as their numbers do. */
     public static String digits(long number) {
         return HexFormat.of().toHexDigits(number);
     }

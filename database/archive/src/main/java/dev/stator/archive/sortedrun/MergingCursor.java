@@ -11,8 +11,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads several layers as one, and leaves out versions that more than one of them has. A call that
- * has failed can be repeated.
+ * Reads several sorted runs as one, and returns a version only once if several of them have it. A
+ * call that has failed can be retried.
  */
 public final class MergingCursor {
     private static final int READ_AHEAD_BYTES_MAX = 2 << 20;
@@ -30,8 +30,10 @@ public final class MergingCursor {
     private long lastRank;
 
     /**
+     * Reads a range of keys.
+     *
      * @param end the first key that is not read
-     * @param readAheadBytes for all layers together; each holds one opened block besides
+     * @param readAheadBytes the total for all sorted runs; each also holds one opened block
      */
     public MergingCursor(
             Epoch epoch, List<SortedRun> sortedRuns, Bytes from, Bytes end, long readAheadBytes) {
@@ -76,7 +78,8 @@ public final class MergingCursor {
             boolean hasVersion = cursor.advance();
             spent.removeFirst();
             if (hasVersion) {
-                // A large layer often has several versions in a row, which then pass the queue by.
+                // A large sorted run often has several versions in a row, which then bypass the
+                // queue.
                 if (spent.isEmpty()
                         && (waiting.isEmpty() || compare(cursor, waiting.element()) <= 0)) {
                     return cursor;

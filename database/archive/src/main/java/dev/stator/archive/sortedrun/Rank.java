@@ -1,9 +1,9 @@
 package dev.stator.archive.sortedrun;
 
 /**
- * Orders the versions of one key. A rank is twice the LSN, plus one for an item of a base, since a
- * base at an LSN includes that entry. A <i>floor</i> is the rank of a base, or zero for a log that
- * is archived from its first entry.
+ * Orders the versions of one key. A rank is twice the LSN, plus one for an item of a full copy,
+ * since a full copy at an LSN includes that entry. A span's <i>floor</i> is the rank of the full
+ * copy that it builds on, or zero for a log that is archived from its first entry.
  */
 public final class Rank {
     private Rank() {}
@@ -25,8 +25,9 @@ public final class Rank {
     }
 
     /**
-     * Returns whether a version counts above a floor: it is an item of that base, or an entry above
-     * it. Items of other bases never count, so an unfinished or a wrong base does no harm.
+     * Returns whether a version counts above a floor: it is an item of that full copy, or an entry
+     * above it. Items of other full copies never count, so an unfinished or a wrong full copy does
+     * no harm.
      */
     public static boolean counts(long rank, long floor) {
         return isOfFullCopy(rank) ? rank == floor : rank > floor;

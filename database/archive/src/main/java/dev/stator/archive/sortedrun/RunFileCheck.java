@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a whole part, and tells its sound blocks from the lost ones. */
+/** Reads a whole run file, and finds which of its blocks are intact and which are lost. */
 public final class RunFileCheck {
     private final BlockSeal seal;
     private final String name;
@@ -37,8 +37,9 @@ public final class RunFileCheck {
     }
 
     /**
-     * Fails if a key is missing for what is left of a damaged part, which {@link #damageOf} passes
-     * over. No merge encrypts such a part again while a backup needs its sound blocks.
+     * Fails if the encryption key for the rest of a damaged file is missing, which {@link
+     * #damageOf} ignores. No merge encrypts such a file again while a backup needs its intact
+     * blocks.
      */
     public static void checkKey(Epoch epoch, SortedRun sortedRun, int index)
             throws WrongKeyException {
@@ -52,9 +53,9 @@ public final class RunFileCheck {
     }
 
     /**
-     * Returns what is wrong with the part at an index, or with its copy.
+     * Returns what is wrong with the run file at an index, or with its copy.
      *
-     * @throws IOException if the store does not answer, or the key is wrong, unless the part is
+     * @throws IOException if the store does not answer, or the key is wrong, unless the run file is
      *     known to be damaged
      */
     public static Optional<Damage> damageOf(Epoch epoch, SortedRun sortedRun, int index)
@@ -85,7 +86,7 @@ public final class RunFileCheck {
                                 first.orBetter(copy).lost));
     }
 
-    /** Returns as much of a part as can be had. */
+    /** Reads as much of a run file as possible. */
     static RunFileCheck salvage(Epoch epoch, SortedRun sortedRun, int index) throws IOException {
         if (!sortedRun.files().get(index).hasCopy()) {
             return read(epoch, sortedRun, index, "");
@@ -172,7 +173,8 @@ public final class RunFileCheck {
     }
 
     /**
-     * Without the index, each block's checksum shows where it ends. What follows a bad one is lost.
+     * Finds the blocks without the index: each block's checksum shows where it ends. Everything
+     * after a bad block is lost.
      */
     private void findBlocks() throws IOException {
         Bytes last = keys.from();
@@ -212,7 +214,7 @@ public final class RunFileCheck {
     }
 
     /**
-     * Returns the sound blocks.
+     * Returns the intact blocks.
      *
      * @throws IOException if keys of the range are lost, and the manifest does not know that
      */

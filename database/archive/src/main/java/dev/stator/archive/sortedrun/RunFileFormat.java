@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The format of a layer's part. Blocks and the index are sealed for the part's name and their
+ * The format of a run file. Blocks and the index are sealed for the run file's name and their
  * offset. Numbers are varints unless a size is given.
  *
  * <pre>
- * part     "STLY"(4) version(4) block+ index
+ * file     "STLY"(4) version(4) block+ index
  * block    sealed version+
  * version  key(length, bytes) rank timestamp(8) item(length, bytes; 0: a delete)
  * index    sealed, for each block: its sealed length, its last key(length, bytes)
@@ -26,7 +26,7 @@ public final class RunFileFormat {
     static final int VERSION = 1;
     static final int HEAD_BYTES = 2 * Integer.BYTES;
 
-    /** The content of a block or of an index at most. */
+    /** The maximum size of the content of a block or an index. */
     static final int BLOCK_BYTES_MAX = 4 << 20;
 
     private RunFileFormat() {}

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Describes a layer. Its versions are sorted by {@link SortedRunKey}, and those of one key by
- * falling {@link Rank}. They lie in parts, one object each.
+ * Describes an immutable sorted sequence of item versions. They are sorted by {@link SortedRunKey},
+ * and those of one key by falling {@link Rank}. They are stored in run files, one object each.
  *
- * @param firstBound the bound of the first key
- * @param checkedMicros every part was read whole at this time or later. Unless the layer {@link
- *     Id#isReadBack}, a part may only have been written then
+ * @param firstBound the first key, shortened by {@link SortedRunKey#bound}
+ * @param checkedMicros every file was read completely at this time or later. Unless the run {@link
+ *     Id#isReadBack}, a file may only have been written then
  */
 public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long checkedMicros) {
     public SortedRun {
@@ -22,11 +22,15 @@ public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long check
     }
 
     /**
-     * @param manifest the number of the writer's latest manifest when it began the layer
-     * @param serial tells apart the layers that began then
+     * Identifies a sorted run within its epoch.
+     *
+     * @param manifest the number of the writer's latest manifest when it began the run
+     * @param serial distinguishes the runs that began then
      */
     public record Id(long manifest, long serial) {
-        /** Returns the id for a writer that reads each part back. No other serial is negative. */
+        /**
+         * Returns the id for a writer that reads each run file back. No other serial is negative.
+         */
         public Id readBack() {
             return new Id(manifest, serial | Long.MIN_VALUE);
         }
@@ -37,7 +41,7 @@ public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long check
     }
 
     /**
-     * One object of a layer.
+     * One object of a sorted run.
      *
      * @param lastBound the bound of the last key
      * @param indexOffset where the index of its blocks begins
@@ -54,7 +58,10 @@ public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long check
             long oldestMicros,
             SortedMap<TableId, Long> tables,
             Optional<Damage> damage) {
-        /** The system group lists all tables and backups, so its parts are stored twice. */
+        /**
+         * Returns whether the file is stored twice. The system group's files are, since it lists
+         * all tables and backups.
+         */
         public boolean hasCopy() {
             return tables.size() == 1 && tables.containsKey(TableId.NONE);
         }
@@ -84,7 +91,7 @@ public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long check
         return bytes;
     }
 
-    /** Returns a range that has all keys of the part at an index. */
+    /** Returns a range that has all keys of the run file at an index. */
     public Damage.Keys keysOf(int index) {
         Bytes lowest = index == 0 ? firstBound : files.get(index - 1).lastBound();
         SortedMap<TableId, Long> tables = files.get(index).tables();

@@ -12,10 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the versions of one layer within a range of keys. It holds one part's index, one opened
- * block, and the sealed blocks that it has read ahead. A call that has failed can be repeated.
+ * Reads the versions of one sorted run within a range of keys. It holds one run file's index, one
+ * opened block, and the sealed blocks that it has read ahead. A call that has failed can be
+ * retried.
  *
- * <p>After a bad answer it reads the whole part again. It passes over the keys that the manifest
+ * <p>After a bad answer it reads the whole run file again. It skips the keys that the manifest
  * knows to be lost, so the caller must not need them.
  */
 public final class SortedRunCursor {
@@ -35,7 +36,7 @@ public final class SortedRunCursor {
     /** The sealed blocks from the next one on. */
     private ByteBuffer ahead = NOTHING;
 
-    /** Has the bytes of the present part after a bad answer. */
+    /** Holds the bytes of the current run file after a bad answer of the store. */
     private @Nullable RunFileCheck salvaged;
 
     private BinaryReader block = new BinaryReader(new byte[0]);
@@ -135,7 +136,7 @@ public final class SortedRunCursor {
         return true;
     }
 
-    /** Goes on with the sound blocks of a part from an offset on. */
+    /** Continues with the intact blocks of a run file from an offset on. */
     private void salvage(int index, int offset, IOException failure) throws IOException {
         boolean isBad =
                 failure instanceof MissingObjectException
@@ -154,7 +155,7 @@ public final class SortedRunCursor {
     }
 
     private void readIndex(SortedRun.RunFile file) throws IOException {
-        // One request reads a small part with its index.
+        // One request reads a small run file with its index.
         int offset = file.sizeBytes() <= readAheadBytes ? 0 : file.indexOffset();
         ByteBuffer bytes =
                 ByteBuffer.wrap(epoch.store().read(name, offset, file.sizeBytes() - offset));

@@ -7,9 +7,11 @@ import dev.stator.model.table.TableId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The key by which a layer is sorted: the table's id in eight bytes, then the placement key. */
+/**
+ * The key by which a sorted run is sorted: the table's id in eight bytes, then the placement key.
+ */
 public final class SortedRunKey {
-    /** The manifest has at most so many bytes of a key, since it names one for every part. */
+    /** The manifest has at most this many bytes of a key, since it names one for every run file. */
     public static final int BOUND_BYTES_MAX = 64;
 
     private SortedRunKey() {}
@@ -34,7 +36,10 @@ public final class SortedRunKey {
         return new PlacementKey(Bytes.copyOf(key.unsafeArray(), Long.BYTES, key.size()));
     }
 
-    /** Cuts a key to a bound. Bounds are in the order of their keys, but may be equal. */
+    /**
+     * Shortens a key to a bound. Bounds sort as their keys do, but different keys may have the same
+     * bound.
+     */
     static Bytes bound(Bytes key) {
         return key.size() <= BOUND_BYTES_MAX
                 ? key

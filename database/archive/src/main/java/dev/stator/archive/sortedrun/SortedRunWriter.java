@@ -18,13 +18,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Writes a layer, and holds one part at a time. The caller adds versions in the layer's order and
- * calls {@link #flush} whenever the writer {@link #isFull}. A call that has failed can be repeated.
+ * Writes a sorted run, and holds one run file at a time. The caller adds versions in the sorted
+ * run's order and calls {@link #flush} whenever the writer {@link #isFull}. A call that has failed
+ * can be retried.
  */
 public final class SortedRunWriter {
     private static final int BLOCK_BYTES = 64 << 10;
 
-    /** A part has so many blocks at least, however small parts are. */
+    /** A full run file has at least this many blocks, however small files are. */
     private static final int BLOCKS_MIN = 4;
 
     private static final int INDEX_BYTES = 256 << 10;
@@ -43,12 +44,14 @@ public final class SortedRunWriter {
     private long oldestMicros = Long.MAX_VALUE;
     private SortedMap<TableId, Long> tables = new TreeMap<>();
 
-    /** The parts that are finished and that the store has not confirmed yet; two at most. */
+    /** The run files that are finished and that the store has not confirmed yet; two at most. */
     private final Deque<FinishedFile> finished = new ArrayDeque<>();
 
     private record FinishedFile(SortedRun.RunFile file, Bytes bytes) {}
 
     /**
+     * Begins a sorted run.
+     *
      * @param level the feature level in force
      */
     public SortedRunWriter(Epoch epoch, SortedRun.Id id, int fileBytes, int level) {
@@ -60,6 +63,8 @@ public final class SortedRunWriter {
     }
 
     /**
+     * Adds a version.
+     *
      * @param item empty for a delete
      */
     public void add(Bytes key, long rank, long timestampMicros, Bytes item) {
@@ -77,7 +82,7 @@ public final class SortedRunWriter {
 
     private void begin(Bytes key, long rank, long timestampMicros) {
 
-        Invariants.check(lastKey.compareTo(key) <= 0, "a layer's keys rise", lastKey, key);
+        Invariants.check(lastKey.compareTo(key) <= 0, "a sorted run's keys rise", lastKey, key);
         if (firstKey.isEmpty()) {
             firstKey = key;
         }
@@ -92,8 +97,8 @@ public final class SortedRunWriter {
     }
 
     /**
-     * Gives each table blocks of its own, and the system group parts, so that damage stays with
-     * one.
+     * Gives each table its own blocks, and the system group its own files, so that damage affects
+     * only one table.
      */
     private void enter(TableId table, long timestampMicros) {
         if (!tables.isEmpty() && !tables.lastKey().equals(table)) {
@@ -141,10 +146,10 @@ public final class SortedRunWriter {
     }
 
     /**
-     * Stores the part that is full, and reads it back. So no log object or merged layer is deleted
-     * for a part that the store has only acknowledged.
+     * Stores the file that is full, and reads it back. So no log object or merge input is deleted
+     * for a file that the store has only acknowledged.
      *
-     * @throws DamagedObjectException if the store has other bytes under the part's name
+     * @throws DamagedObjectException if the store has other bytes under the file's name
      * @throws MissingObjectException if it has none
      */
     public void flush() throws IOException {
@@ -203,7 +208,7 @@ public final class SortedRunWriter {
         }
     }
 
-    /** Stores the last part. A layer without versions has no parts. */
+    /** Stores the last file. A sorted run without versions has no files. */
     public SortedRun finish(long checkedMicros) throws IOException {
         finishFile();
         flush();

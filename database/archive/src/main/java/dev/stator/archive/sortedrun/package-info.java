@@ -1,4 +1,4 @@
-/** Layers: immutable sorted sequences of versions of items, in the objects of an archive. */
+/** Sorted runs: immutable sorted sequences of versions of items, in the objects of an archive. */
 @NullMarked
 package dev.stator.archive.sortedrun;
 

@@ -6,11 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How far the node has got with each base that is ordered of it. Any thread may call. */
+/**
+ * Tracks the progress of each full copy that auto-admin has ordered from this node. Any thread may
+ * call.
+ */
 final class FullCopyOrders {
     private enum Progress {
         READING,
-        /** The spool was given all of it. */
+        /** All its pages are in the spool. */
         SPOOLED,
         /** It is uploaded or given up. */
         ENDED
@@ -18,7 +21,7 @@ final class FullCopyOrders {
 
     private final Map<FullCopyOrder, Progress> orders = new LinkedHashMap<>();
 
-    /** Takes the present orders, and returns whether they differ from the last. */
+    /** Takes the current orders, and returns whether they differ from the last. */
     synchronized boolean update(List<FullCopyOrder> present) {
         boolean changed = orders.keySet().retainAll(present);
         for (FullCopyOrder order : present) {
@@ -31,7 +34,7 @@ final class FullCopyOrders {
         orders.replace(order, Progress.READING, isComplete ? Progress.SPOOLED : Progress.ENDED);
     }
 
-    /** Returns the bases that wait for an upload of their end. */
+    /** Returns the full copies that wait for an upload of their end. */
     synchronized List<FullCopyOrder> spooled() {
         return orders.keySet().stream()
                 .filter(order -> orders.get(order) == Progress.SPOOLED)

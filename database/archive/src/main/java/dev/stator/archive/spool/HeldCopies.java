@@ -26,14 +26,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <ul>
  *   <li>A published manifest has the entries. Only their digest is uploaded.
  *   <li>The node is about to upload a record of the group. The copies go first, so a new leader's
- *       mark never waits for what the old one has failed to upload.
- *   <li>A published manifest has a hole in the group's log. The copies are uploaded, since windows
- *       and backups wait for them.
- *   <li>The file's time is over, the spool needs its room, or the orders forbid holding. The copies
- *       are uploaded.
+ *       watermark never waits for what the old one has failed to upload.
+ *   <li>A published manifest has a hole in the group's log. The copies are uploaded, since recovery
+ *       windows and backups wait for them.
+ *   <li>The file has been held for too long, the spool needs its space, or the orders forbid
+ *       holding. The copies are uploaded.
  * </ul>
  *
- * The uploader's thread owns it, but for {@link #apply} and {@link #groups}.
+ * The uploader's thread owns it, except for {@link #apply} and {@link #groups}.
  */
 final class HeldCopies {
     /** The copies in one file. */
@@ -41,7 +41,7 @@ final class HeldCopies {
         private final SpoolFile file;
         private final long dueNanos;
 
-        /** The stretches of consecutive entries that the archive may still need. */
+        /** The ranges of consecutive entries that the archive may still need. */
         private final NavigableMap<GroupId, List<EntriesDigest>> ranges = new TreeMap<>();
 
         private long neededEntries;
@@ -107,7 +107,7 @@ final class HeldCopies {
         this.spool = spool;
     }
 
-    /** Returns whether the orders have news. */
+    /** Applies the orders, and returns whether their compacted LSNs have changed. */
     boolean apply(ArchiveOrders orders) {
         boolean isNew = !orders.compacted().equals(compacted);
         compacted = orders.compacted();
@@ -128,7 +128,8 @@ final class HeldCopies {
     }
 
     void add(HeldFile held) throws IOException {
-        groups = groupsWith(held.ranges.keySet()); // First, so no report is without the file.
+        // This comes first, so that every report accounts for the file.
+        groups = groupsWith(held.ranges.keySet());
         spool.hold(held.file);
         files.add(held);
     }
@@ -146,7 +147,7 @@ final class HeldCopies {
         return reached;
     }
 
-    /** Replaces the copies that the archivist would discard by their digests. */
+    /** Replaces the copies that the archiver would discard by their digests. */
     void dropCompacted() throws IOException {
         Map<GroupId, Long> reached = reached();
         for (HeldFile held : files) {
@@ -166,7 +167,7 @@ final class HeldCopies {
     /**
      * Returns the oldest copies that are to be uploaded.
      *
-     * @param ledGroups those of the file that is uploaded next
+     * @param ledGroups the led groups of the file that is uploaded next
      */
     Optional<DueCopies> due(long nowNanos, Set<GroupId> ledGroups) {
         boolean mayHold = areAllowed() && !spool.holdsTooMuch();

@@ -9,11 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * Finds out whether a node uploads to the place that the archivist reads: the epoch of its orders
+ * Finds out whether a node uploads to the location that the archiver reads: the epoch of its orders
  * must have a manifest there. One thread calls {@link #step}; any thread calls the rest.
  */
 public final class LocationCheck {
-    /** The archivist publishes at once, so this leaves it time. */
+    /**
+     * The pause before each check. The archiver publishes its first manifest at once, so this is
+     * enough.
+     */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LongFunction<Epoch> epochs;
@@ -32,7 +35,7 @@ public final class LocationCheck {
         this.location = location;
     }
 
-    /** Returns whether a step is due. */
+    /** Takes the epoch from the orders, and returns whether a step is due. */
     public boolean apply(ArchiveOrders orders) {
         long before = ordered;
         ordered = orders.epoch();
@@ -62,11 +65,11 @@ public final class LocationCheck {
             found = isThere ? epoch : 0;
             missing = isThere ? 0 : epoch;
         } catch (IOException _) {
-            // The uploads tell of an outage.
+            // The uploads report an outage.
         }
     }
 
-    /** Gives a report the error of a wrong place, unless it has another. */
+    /** Adds the error of a wrong location to a report, unless it has another error. */
     public ArchiveReport withError(ArchiveReport report) {
         ArchiveReport.Spool spool = report.spool();
         if (missing == 0 || missing != ordered || !spool.lastError().isEmpty()) {

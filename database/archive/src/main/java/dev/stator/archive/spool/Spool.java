@@ -26,18 +26,18 @@ import org.jspecify.annotations.Nullable;
  * Holds what a node has for the archive until it is uploaded. Shards put references into a queue,
  * and take no lock. {@link #write} and {@link #flush} encode them into files, on other threads.
  *
- * <p>An applied entry is durable in the spool of one node at least before its last copy in a log
- * goes, because a node flushes its spool
+ * <p>An applied entry is durable in the spool of one node at least before its last copy in a log is
+ * deleted, because a node flushes its spool
  *
  * <ul>
- *   <li>with its store, and a log is cut only below what its own store has flushed;
+ *   <li>with its store, and a log is truncated only below what its own store has flushed;
  *   <li>at its start, after it was given what the store has and the log still holds;
  *   <li>before it drops a replica;
  *   <li>before it ends a snapshot, whose receiver never applies the entries.
  * </ul>
  *
  * <p>A spool that is full or cannot be written loses records, counts them, and throws nothing. The
- * other replicas have the same entries, and the archivist finds what none of them has.
+ * other replicas have the same entries, and the archiver finds what none of them has.
  */
 public final class Spool implements SpoolIntake, AutoCloseable {
     /** The heap that a queued record or a version takes besides its bytes. */
@@ -73,13 +73,13 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     private final AtomicLong lostBytes = new AtomicLong();
     private final AtomicBoolean isWriteWanted = new AtomicBoolean();
 
-    /** Whether a loss was told since the last upload. */
+    /** Whether a loss has been logged since the last upload. Only the first one is. */
     private final AtomicBoolean isLossReported = new AtomicBoolean();
 
     /** The tables of the last orders, or null before the first. The files may lag behind. */
     private volatile SpoolState.@Nullable Tables ordered;
 
-    /** Of the block that is being written; see {@link SpoolFile#ledGroups}. */
+    /** The led groups of the block that is being written; see {@link SpoolFile#ledGroups}. */
     private final Set<GroupId> ledGroups = new HashSet<>();
 
     private long writes;
@@ -91,14 +91,17 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         this.files = new SpoolFiles(host, options, this::lose);
     }
 
-    /** Opens the spool with what earlier runs have left. It creates no file before it needs one. */
+    /**
+     * Opens the spool with what earlier incarnations have left. It creates no file before it needs
+     * one.
+     */
     public static Spool open(SpoolHost host, SpoolOptions options) {
         Spool spool = new Spool(host, options);
         spool.files.recover();
         return spool;
     }
 
-    // ---- Without waiting, by any thread
+    // ---- Calls that do not block, from any thread
 
     @Override
     public boolean spools(long tableId) {
@@ -200,9 +203,9 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         return files.state().uploads();
     }
 
-    // ---- With the disk, by any thread
+    // ---- Calls that use the disk, from any thread
 
-    /** Writes what was given so far, and gives way to a disk that has become full. */
+    /** Writes the queued records. If the disk has become full, it first deletes files. */
     public synchronized void write() {
         isWriteWanted.set(false);
         if (isClosed) {
@@ -272,7 +275,10 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         }
     }
 
-    /** A mark, a split or a base must not reach the archivist before the entries below it. */
+    /**
+     * Returns whether the node must upload the group's earlier entries itself. A watermark, a split
+     * or a full copy must not reach the archiver before the entries below it.
+     */
     private static boolean needsEntriesBefore(QueuedData queued, ArchiveRecord record) {
         return record instanceof ArchiveRecord.Entry
                 ? queued instanceof QueuedEntry entry && entry.leads()
@@ -288,13 +294,13 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         queuedBytes.addAndGet(-takenBytes);
     }
 
-    /** Makes durable what was given so far, or counts it as lost. */
+    /** Makes all records so far durable, or counts them as lost. */
     public synchronized void flush() {
         write();
         files.sync();
     }
 
-    /** Ends the file that has what was given so far, and returns the highest number of a file. */
+    /** Writes the queued records, seals the open file, and returns the highest file number. */
     synchronized long seal() {
         write();
         return files.seal();
@@ -316,7 +322,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
             return null;
         }
         if (file.isDeleted()) {
-            file.skipFrom(offset); // It has given way, and was counted as lost.
+            file.skipFrom(offset); // The file was deleted to free space, and was counted as lost.
             return null;
         }
         try {
@@ -356,7 +362,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         files.delete(file);
     }
 
-    /** Keeps a file of which all but some copies of entries are in a log object. */
+    /** Keeps a file that is uploaded except for its copies of other leaders' entries. */
     synchronized void hold(SpoolFile file) throws IOException {
         checkOpen();
         files.hold(file);

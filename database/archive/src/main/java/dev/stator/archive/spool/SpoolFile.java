@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One file of the spool: blocks of encoded records. It is open for appends until it is sealed, and
- * no later run appends to it. A file is <i>held</i> once all but its copies of other leaders'
- * entries are uploaded; its name tells that to later runs. The spool's lock guards it.
+ * no later incarnation appends to it. A file is <i>held</i> once all but its copies of other
+ * leaders' entries are uploaded; its name shows that to later incarnations. The spool's lock guards
+ * it.
  *
  * <pre>
  * block   version(1) length(4) checksum(4) records
@@ -61,7 +62,9 @@ final class SpoolFile {
         return file;
     }
 
-    /** Takes over a file of an earlier run. Returns empty if the name is not that of one. */
+    /**
+     * Takes over a file of an earlier incarnation. Returns empty if the name is not that of one.
+     */
     static Optional<SpoolFile> recover(Disk disk, String name, long nowMillis) throws IOException {
         if (!NAME.matcher(name).matches()) {
             return Optional.empty();
@@ -124,7 +127,7 @@ final class SpoolFile {
     /**
      * Appends a block.
      *
-     * @param block has {@link #HEAD_BYTES} of room before the records
+     * @param block has {@link #HEAD_BYTES} of space before the records
      */
     void append(byte[] block, int length) throws IOException {
         if (open == null) {
@@ -149,7 +152,7 @@ final class SpoolFile {
         }
     }
 
-    /** Ends the appends, also if it fails. It syncs nothing. */
+    /** Closes the file for appends, even if the call fails. It syncs nothing. */
     void close() throws IOException {
         DiskFile closed = open;
         open = null;

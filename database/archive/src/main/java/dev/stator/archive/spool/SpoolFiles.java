@@ -20,19 +20,19 @@ import org.jspecify.annotations.Nullable;
  * with the first write. A failure of the disk loses records and ends the open file; the next write
  * begins a new one. The spool's lock guards everything but the status.
  *
- * <p>At its bound the spool loses the <i>newest</i> records. Nothing behind a hole can be restored
- * before a new base, so the oldest ones are worth more.
+ * <p>At its bound the spool loses the <i>newest</i> records. Nothing after a hole can be restored
+ * before a new full copy, so the oldest ones are worth more.
  */
 final class SpoolFiles {
     /** The size of the files that wait for an upload, and when the oldest was created. */
     record Status(long bytes, long oldestMillis) {}
 
-    /** Is told of each loss. */
+    /** Is notified of each loss. */
     interface LossListener {
         void lost(long bytes, String reason);
     }
 
-    /** Held files may take one part in so many of the spool. */
+    /** Held files may take the spool's allowed size divided by this number. */
     private static final int HELD_DIVISOR = 4;
 
     private final SpoolHost host;
@@ -42,7 +42,7 @@ final class SpoolFiles {
     /** Only the last one may be open. */
     private final ArrayDeque<SpoolFile> files = new ArrayDeque<>();
 
-    /** The files that this run has held, which are older than the others. */
+    /** The files that this incarnation has held, which are older than the others. */
     private final ArrayDeque<SpoolFile> held = new ArrayDeque<>();
 
     private long heldBytes;
@@ -58,7 +58,10 @@ final class SpoolFiles {
         this.losses = losses;
     }
 
-    /** Takes over what earlier runs have left. If that fails, the first write tries it again. */
+    /**
+     * Takes over what earlier incarnations have left. If that fails, the first write tries it
+     * again.
+     */
     void recover() {
         try {
             Optional<Disk> found = host.existingDirectory();
@@ -159,12 +162,12 @@ final class SpoolFiles {
         return bytes + heldBytes;
     }
 
-    /** Returns whether held files take room that an outage of the object store would need. */
+    /** Returns whether held files take space that an outage of the object store would need. */
     boolean holdsTooMuch() {
         return heldBytes > allowedBytes() / HELD_DIVISOR;
     }
 
-    /** Sets the oldest file aside. */
+    /** Moves the oldest file to the held files. */
     void hold(SpoolFile file) throws IOException {
         file.hold();
         files.remove(file);
@@ -174,7 +177,8 @@ final class SpoolFiles {
     }
 
     /**
-     * Deletes files while the disk needs their room: held ones, which are spare, then the newest.
+     * Deletes files while the disk needs their space: first held ones, which are redundant, then
+     * the newest.
      */
     void freeSpace() {
         long allowedBytes = allowedBytes();
@@ -206,7 +210,7 @@ final class SpoolFiles {
         }
     }
 
-    /** Ends the open file, and returns the number that all files have at most. */
+    /** Seals the open file, and returns the highest file number so far. */
     long seal() {
         sync();
         if (!files.isEmpty()) {
@@ -235,7 +239,7 @@ final class SpoolFiles {
         return Optional.ofNullable(files.peekFirst()).filter(file -> !file.isOpen());
     }
 
-    /** Forgets a file. One that cannot be deleted is uploaded again by a later run. */
+    /** Forgets a file. One that cannot be deleted is uploaded again by a later incarnation. */
     void delete(SpoolFile file) {
         if (files.remove(file)) {
             count(-file.sizeBytes());

@@ -15,7 +15,7 @@ public interface SpoolHost {
     /** Returns whether the feature level in force allows a spool. */
     boolean isAllowed();
 
-    /** Returns what the disk has free before it refuses writes; below zero if it does. */
+    /** Returns the disk's free space before it refuses writes; negative once it does. */
     long spareBytes();
 
     long wallClockMillis();

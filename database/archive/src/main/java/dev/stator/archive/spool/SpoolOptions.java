@@ -14,13 +14,16 @@ public record SpoolOptions(boolean spoolsAll, int fileBytes, long queuedBytesMax
 
     private static final int BLOCK_BYTES_MAX = 256 << 10;
 
-    /** The files of this size that may wait before a base pauses. */
+    /** How many full files may wait for upload before a full copy pauses. */
     private static final int FILES_BEFORE_FULL_COPY = 4;
 
-    /** The files that a full disk leaves to the spool, so that uploads can go on. */
+    /** How many files the spool may keep on a full disk, so that uploads can continue. */
     private static final int FILES_ON_FULL_DISK = 2;
 
-    /** The files' worth of spare space that the spool leaves, so that it gives way first. */
+    /**
+     * The free space, in files, that the spool leaves unused, so that it shrinks before clients are
+     * refused.
+     */
     private static final int FILES_LEFT_SPARE = 4;
 
     public SpoolOptions {
@@ -35,7 +38,7 @@ public record SpoolOptions(boolean spoolsAll, int fileBytes, long queuedBytesMax
         return Math.min(BLOCK_BYTES_MAX, Math.max(1, fileBytes / 4));
     }
 
-    /** Returns how much may wait before a base pauses; see {@link #allowedBytes}. */
+    /** Returns how much may wait before a full copy pauses; see {@link #allowedBytes}. */
     long bytesBeforeFullCopy(long takenBytes, long spareBytes) {
         return Math.min(
                 allowedBytes(takenBytes, spareBytes) / 2,

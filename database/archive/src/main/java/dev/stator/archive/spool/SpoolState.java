@@ -17,10 +17,11 @@ import java.util.stream.Collectors;
  * What a spool keeps across restarts besides its records.
  *
  * <pre>
- * version(1) all(1) count table(varint)* count (run(8) sequence(varint))*
+ * version(1) all(1) count table(varint)* count (incarnation(8) sequence(varint))*
  * </pre>
  *
- * @param uploads the last log object of each recent run that has any, the oldest run first
+ * @param uploads the last log object of each recent incarnation that has any, the oldest
+ *     incarnation first
  */
 record SpoolState(Tables tables, List<Uploaded> uploads) {
     static final String FILE_NAME = "state";

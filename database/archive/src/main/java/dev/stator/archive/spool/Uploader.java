@@ -26,31 +26,36 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a node's orders, and turns the files of its spool into log objects, the oldest first. A
- * file goes once its object exists and the spool's state has recorded that. Objects are named by
- * the run that uploads them, so a copy of the directory never takes the names of the original.
+ * Turns the files of a node's spool into log objects, the oldest first, as auto-admin orders. A
+ * file is deleted only after its object exists and the spool's state has recorded that. Objects are
+ * named by the incarnation that uploads them, so a copy of the directory never takes the original's
+ * names.
  *
  * <p>An object has only the entries of groups that the node led. The file then stays for the rest;
  * see {@link HeldCopies}.
  *
- * <p>A full file is uploaded at once. Besides, each period and each demand begin a round:
+ * <p>A full file is uploaded at once. In addition, each period and each upload request begin a
+ * round:
  *
- * <pre>
- * the shards are asked for marks ──► the open file is sealed ──► it is uploaded: the demand is served
- * </pre>
+ * <ol>
+ *   <li>The shards add their watermarks to the spool.
+ *   <li>The open file is sealed.
+ *   <li>The files up to that one are uploaded, and the request is reported as served.
+ * </ol>
  *
- * While one round waits for the object store, later ones add their marks and seal nothing. So an
- * outage leaves large files, and every moment up to a full spool can be restored afterwards.
+ * <p>While one round waits for the object store, later ones add their watermarks and seal nothing.
+ * So an outage leaves large files, and every point in time until the spool was full can be restored
+ * afterwards.
  *
  * <p>One thread calls {@link #step}. Any thread may call the other methods, which do not wait.
  */
 public final class Uploader {
-    /** How long a round waits for the marks of a shard. */
+    /** How long a round waits for the watermarks of a shard. */
     static final long WATERMARKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * How long a file is held, from its creation on. The leader uploads its last entry within two
-     * periods, and the archivist waits four for a hole.
+     * For how many upload periods a file is held after its creation. The leader uploads its last
+     * entry within two periods, and the archiver waits four for a hole.
      */
     static final int HOLD_PERIODS = 3;
 
@@ -61,7 +66,7 @@ public final class Uploader {
      * Where and when the node uploads.
      *
      * @param cluster see {@link LogObjectName}
-     * @param incarnation the random name of the node's present run
+     * @param incarnation the random id of the node's current incarnation
      */
     public record Setup(
             ObjectStore store,
@@ -74,7 +79,7 @@ public final class Uploader {
 
     /** A shard of the node. Each call becomes an event on its thread. */
     public interface Shard {
-        /** Has the shard's leaders give their marks, and then runs the completion. */
+        /** Makes the shard's leaders spool their watermarks, and then runs the completion. */
         void collectWatermarks(Marks.Order order, Runnable then);
 
         void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener);
@@ -82,7 +87,7 @@ public final class Uploader {
 
     private record UploadRequest(long number, List<TableId> tables) {}
 
-    /** A round that waits for marks. */
+    /** A round that waits for watermarks. */
     private record WatermarkRound(long request, long deadlineNanos, AtomicInteger shardsLeft) {}
 
     /** A round that waits for the upload of the files up to a number. */
@@ -121,7 +126,7 @@ public final class Uploader {
         this.watermarkAtNanos = nowNanos + setup.periodNanos();
     }
 
-    /** Takes the present orders. One thread at a time calls it. */
+    /** Takes the current orders. One thread at a time calls it. */
     public void apply(ArchiveOrders orders) {
         spool.apply(orders);
         if (copies.apply(orders)) {
@@ -149,7 +154,8 @@ public final class Uploader {
     }
 
     public ArchiveReport report() {
-        long served = servedRequest; // These first: the uploads must include what they tell of.
+        // These two are read first, so that the reported uploads include their objects.
+        long served = servedRequest;
         var underWay = fullCopies.underWay();
         SpoolFiles.Status status = spool.status();
         List<GroupId> heldGroups = copies.groups();
@@ -170,7 +176,7 @@ public final class Uploader {
      * Advances the round, and uploads one file at most.
      *
      * @return the time until the next step, unless {@link SpoolHost#wantsUpload} asks for it sooner
-     * @throws IOException if the upload has failed; the caller repeats the step after a pause
+     * @throws IOException if the upload has failed; the caller retries the step after a pause
      */
     public long step(long nowNanos) throws IOException {
         collectWatermarks(nowNanos);
@@ -244,7 +250,7 @@ public final class Uploader {
             return;
         }
         List<ArchiveOrders.FullCopyOrder> spooled = fullCopies.spooled();
-        // The ends of many small bases share an object.
+        // The ends of many small full copies share an object.
         boolean areFullCopiesRead =
                 !spooled.isEmpty() && spooled.size() == fullCopies.underWay().size();
         if (hasUnsealedWatermarks || areFullCopiesRead) {
@@ -259,7 +265,7 @@ public final class Uploader {
             lastError = "";
         } catch (IOException e) {
             lastError = e.getMessage() == null ? e.toString() : e.getMessage();
-            spool.write(); // An idle node has no other write that would give way to a full disk.
+            spool.write(); // An idle node has no other write that would free space on a full disk.
             throw e;
         }
     }
@@ -272,7 +278,10 @@ public final class Uploader {
         }
     }
 
-    /** Of an earlier run's file it is not known which groups the node led, so all entries go. */
+    /**
+     * Uploads a sealed file. All entries of an earlier incarnation's file are uploaded, since it is
+     * not known which groups the node led.
+     */
     private void upload(SpoolFile file, long nowNanos) throws IOException {
         long ageMillis = Math.max(0, host.wallClockMillis() - file.createdMillis());
         long leftNanos =
@@ -283,7 +292,8 @@ public final class Uploader {
         Predicate<ArchiveRecord> isUploadedNow =
                 record -> {
                     if (!(record instanceof Entry)) {
-                        return !file.isHeld(); // A repeated mark would seem to set a clock back.
+                        // A repeated watermark would seem to set a clock back.
+                        return !file.isHeld();
                     }
                     if (!holds || file.ledGroups().contains(record.group())) {
                         return true;
@@ -302,7 +312,7 @@ public final class Uploader {
     /**
      * Creates a log object of the wanted records, if there are any.
      *
-     * @return how much of the file could be read, or empty if the upload must be repeated
+     * @return how much of the file could be read, or empty if the upload must be retried
      */
     private OptionalLong upload(SpoolFile file, Predicate<ArchiveRecord> isWanted)
             throws IOException {

@@ -10,31 +10,31 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Decides when and as what a cluster is formed. Pure: hellos come in, effects go out.
+ * Lets the configured nodes agree on one {@link InitialCluster}, before any replication group
+ * exists. It does no I/O: handshakes come in, and effects go to a port.
  *
  * <pre>
- *  UNFORMED ──the first of the list has heard all others, all unformed──► writes the genesis ──► FORMED
+ *  UNFORMED ──is first in the list, and all others are unformed──► creates the record ──► FORMED
  *     │
- *     └──a hello brings a genesis that lists this directory──► writes it ──► FORMED
+ *     └──receives a record that lists this directory──► stores it ──► FORMED
  * </pre>
  *
- * <p>Only the first node of the list makes a genesis, and only while every node of the list, itself
- * included, has told it that it belongs to none. It lists the identities of their directories at
- * that moment; a directory that was emptied since then has another identity and takes no genesis
- * that lists the old one. So no two nodes ever belong to different beginnings of one list, and a
- * node that lost its disk does not come back as if nothing had happened. That assumes that the
- * first node's hellos have arrived or are lost before it starts on a new disk.
+ * <p>Only the first node of the list creates the record, and only while every listed node reports
+ * that it belongs to no cluster. The record holds the identities of their directories. An emptied
+ * directory has a new identity, and refuses a record with the old one. So one list never yields two
+ * clusters, and a node that has lost its disk cannot return unnoticed. This assumes that the first
+ * node's handshakes have arrived or are lost before it starts on a new disk.
  *
- * <p>The cluster gets the smallest number of shards that any node offers. Each node offers no more
- * than it has heard. An earlier version offers one and reads no other offer, so it can read the
- * hellos of every node that has heard it.
+ * <p>The cluster gets the smallest number of shards that any node offers. No node offers more than
+ * it was offered. An earlier version offers one shard and can read no other offer, so it can read
+ * the handshakes of every node that has received its own.
  */
 public final class FormationProtocol {
-    /** Where the effects go; none may call back. */
+    /** Receives the effects. No method may call back before it returns. */
     public interface Port {
         void send(String name, Handshake handshake);
 
-        /** Makes the genesis durable, then calls {@link #onPersisted}. */
+        /** Makes the initial cluster durable, then calls {@link #onPersisted}. */
         void persist(InitialCluster initialCluster);
 
         /** This directory is not, and will not become, a member of the cluster. */
@@ -44,8 +44,8 @@ public final class FormationProtocol {
     private static final NodeId UNKNOWN_NODE = new NodeId(0, 0);
 
     /**
-     * A node that is refused gives its new identity up. So a genesis lists only nodes that were
-     * heard within so many ticks.
+     * The initial cluster lists only nodes that have made contact within this many ticks, because a
+     * refused node discards its new identity.
      */
     static final int FRESH_TICKS = 15;
 
@@ -63,7 +63,7 @@ public final class FormationProtocol {
     private Optional<InitialCluster> initialCluster;
     private boolean writing;
 
-    /** What is kept of a node's last hello. The lists in it would grow with the cluster. */
+    /** A summary of a node's last handshake. It omits the lists, which grow with the cluster. */
     private record PeerState(
             NodeId node,
             NodeId receiver,
@@ -73,12 +73,12 @@ public final class FormationProtocol {
             long tick) {}
 
     /**
-     * What a node knows from its configuration.
+     * A node's configuration.
      *
-     * @param zones of all nodes by name, in the order of the list
-     * @param nodeList the list as one line, to be compared with the others'
-     * @param roles of this node
-     * @param shards the most that it wants each node to have
+     * @param zones the zones of all nodes by name, in the order of the list
+     * @param nodeList the list as one line, for comparison with other nodes
+     * @param roles this node's roles
+     * @param shards the most shards for each node that this one accepts
      */
     public record Config(
             String name,
@@ -89,10 +89,8 @@ public final class FormationProtocol {
             int shards) {}
 
     /**
-     * Begins.
-     *
-     * @param initialCluster what the directory holds
-     * @param freshClusterId used if this node makes the genesis
+     * @param initialCluster the initial cluster that the directory holds, if any
+     * @param freshClusterId the id to use if this node creates the cluster
      */
     public FormationProtocol(
             Config config,
@@ -116,7 +114,7 @@ public final class FormationProtocol {
         return initialCluster;
     }
 
-    /** To be called now and then while the cluster is not formed everywhere: hellos may be lost. */
+    /** Resends handshakes, which may be lost. Call it periodically until all nodes are formed. */
     public void onTick() {
         ticks++;
         for (String other : names) {
@@ -215,8 +213,7 @@ public final class FormationProtocol {
         List<InitialCluster.InitialNode> members = new ArrayList<>();
         for (String member : names) {
             PeerState peer = peers.get(member);
-            // A hello that names another identity was meant for a directory that is no more: it
-            // says nothing of now.
+            // A handshake for another identity was sent to an earlier directory, and is outdated.
             boolean late = peer != null && !peer.receiver().equals(node);
             if (late || (peer != null && peer.isFormed())) {
                 return;
@@ -236,7 +233,7 @@ public final class FormationProtocol {
         port.persist(chosen);
     }
 
-    /** The genesis is on disk. */
+    /** Announces the initial cluster, which is now on disk. */
     public void onPersisted(InitialCluster written) {
         writing = false;
         initialCluster = Optional.of(written);

@@ -8,14 +8,13 @@ import dev.stator.replication.NodeId;
 import java.util.Optional;
 
 /**
- * What a node tells another one about the cluster it belongs to, if any.
+ * Reports to another node which cluster the sender belongs to, if any.
  *
- * @param receiver the identity that the sender has last heard the receiver by; zeros before
- * @param nodeList the configured names, zones and addresses, as one line: it must be the same
- *     everywhere
- * @param wantsAnswer whether an answer is wanted
- * @param roles of the sender
- * @param shards the most that the sender wants each node to have
+ * @param receiver the receiver's identity as the sender last saw it, or zeros
+ * @param nodeList the configured names, zones and addresses as one line, which must be equal on all
+ *     nodes
+ * @param roles the sender's roles
+ * @param shards the most shards for each node that the sender accepts
  */
 public record Handshake(
         String name,
@@ -28,10 +27,10 @@ public record Handshake(
         int shards) {
     private static final int VERSION = 1;
 
-    /** Of a sender that has not all roles; earlier versions do not read it. */
+    /** Is written if the sender lacks a role. Earlier versions cannot read it. */
     private static final int VERSION_WITH_ROLES = 2;
 
-    /** With the roles, of a sender that offers more than one shard. */
+    /** Is written if the sender offers more than one shard. It includes the roles. */
     private static final int VERSION_WITH_SHARDS = 3;
 
     public byte[] encode() {
@@ -60,8 +59,8 @@ public record Handshake(
     }
 
     /**
-     * The name that the sender gives itself, in a hello or a {@link ReplacementMessage}: the same
-     * place in all of them. Throws a MalformedEncodingException where there is none.
+     * Returns the sender's name, which has the same offset in a handshake and a {@link
+     * ReplacementMessage}. Throws a MalformedEncodingException if there is none.
      */
     public static String senderOf(byte[] bytes) {
         BinaryReader in = new BinaryReader(bytes);
@@ -74,7 +73,7 @@ public record Handshake(
         BinaryReader in = new BinaryReader(bytes);
         int version = in.readByte();
         if (version < VERSION || version > VERSION_WITH_SHARDS) {
-            throw new MalformedEncodingException("unknown version of a hello: " + version);
+            throw new MalformedEncodingException("unknown version of a handshake: " + version);
         }
         String name = in.readString();
         NodeId node = new NodeId(in.readFixed64(), in.readFixed64());

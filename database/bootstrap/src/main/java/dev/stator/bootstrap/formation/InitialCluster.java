@@ -13,20 +13,20 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * How a cluster began: who its first members were. Written once, into the directory of each of
- * them, and never changed.
+ * The id and the initial nodes of a cluster. Each node stores it once, and it never changes.
  *
- * @param members in the order of the configuration, but for those that begin the system group: they
+ * @param members in the order of the configuration, except that the members of the system group
  *     come first
- * @param shards of each node, also of those that join; the embedded cluster chooses at each start
+ * @param shards the number of shards of each node, including those that join. The embedded cluster
+ *     chooses it at each start
  */
 public record InitialCluster(UUID clusterId, List<InitialNode> members, int shards) {
     private static final int VERSION = 1;
 
-    /** Where not all members have all roles; earlier versions do not read it. */
+    /** Is written if a member lacks a role. Earlier versions cannot read it. */
     private static final int VERSION_WITH_ROLES = 2;
 
-    /** With the roles, where nodes have more than one shard. */
+    /** Is written if nodes have more than one shard. It includes the roles. */
     private static final int VERSION_WITH_SHARDS = 3;
 
     private static final int NODE_BYTES_MIN = 18;
@@ -35,18 +35,15 @@ public record InitialCluster(UUID clusterId, List<InitialNode> members, int shar
         members = List.copyOf(members);
     }
 
-    /**
-     * A first member: the name in the configuration and the identity of the directory it stood for
-     * at that time.
-     */
+    /** A node's configured name, with the identity that its directory had at formation. */
     public record InitialNode(String name, String zone, NodeId node, NodeRoles roles) {
-        /** One with all roles. */
+        /** Creates a node with all roles. */
         public InitialNode(String name, String zone, NodeId node) {
             this(name, zone, node, NodeRoles.ALL);
         }
     }
 
-    /** The first members as nodes of the cluster. */
+    /** Returns the initial list of nodes. */
     public List<ClusterNode> nodes() {
         return members.stream()
                 .map(member ->

@@ -9,18 +9,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the nodes of a new cluster have to be, together. */
+/** Checks and orders the initial nodes of a new cluster. */
 final class InitialNodes {
-    /** As many members as a replication group has, each in a zone of its own. */
+    /** Each member of a replication group needs a zone of its own. */
     private static final int ZONES_MIN = 3;
 
     private InitialNodes() {}
 
     /**
-     * Why nodes cannot be a cluster; empty where they can.
-     *
-     * @param zones by name
-     * @param roles by name
+     * Returns why the nodes cannot form a cluster, or empty if they can. Both maps are keyed by
+     * node name.
      */
     static Optional<String> refusal(Map<String, String> zones, Map<String, NodeRoles> roles) {
         List<NodeRole> missing = NodeRoles.missingAmong(roles.values());
@@ -43,8 +41,8 @@ final class InitialNodes {
     }
 
     /**
-     * Those that begin the system group, which are the first three that store items, in zones of
-     * their own; then the others.
+     * Moves the first storage node of each zone to the front. The first three nodes form the system
+     * group.
      */
     static List<InitialCluster.InitialNode> ordered(List<InitialCluster.InitialNode> members) {
         List<InitialCluster.InitialNode> first = new ArrayList<>();

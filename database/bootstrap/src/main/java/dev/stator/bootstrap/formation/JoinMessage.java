@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node that wants to join a cluster says to a member, and is answered. Sent like a {@link
- * Handshake}; an older node takes it for one of an unknown version.
+ * A node's request to join a cluster, and a member's answers. It is sent like a {@link Handshake},
+ * and an older node treats it as a handshake of an unknown version.
  */
 public sealed interface JoinMessage {
-    /** Of the first byte, where a hello has its version. */
+    /** The kind is the first byte, where a handshake has its version. */
     int REQUEST = 66;
 
     int ACCEPTED = 67;
@@ -30,7 +30,7 @@ public sealed interface JoinMessage {
     /**
      * The node that asked belongs to the cluster.
      *
-     * @param nodes all of them
+     * @param nodes all nodes of the cluster
      */
     record JoinAccepted(String name, InitialCluster initialCluster, NodeList nodes)
             implements JoinMessage {}
@@ -38,7 +38,7 @@ public sealed interface JoinMessage {
     /** The node that asked cannot join. */
     record Refused(String name, String reason) implements JoinMessage {}
 
-    /** Of the sender. */
+    /** Returns the sender's name. */
     String name();
 
     default byte[] encode() {
@@ -64,7 +64,7 @@ public sealed interface JoinMessage {
         return out.toByteArray();
     }
 
-    /** Empty where it is something else, such as a {@link Handshake}. */
+    /** Returns empty for any other message, such as a {@link Handshake}. */
     static Optional<JoinMessage> decode(byte[] bytes) {
         int kind = bytes.length == 0 ? 0 : bytes[0];
         if (kind < REQUEST || kind > REFUSED) {

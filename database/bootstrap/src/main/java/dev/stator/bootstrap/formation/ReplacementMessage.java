@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a member whose disk was replaced asks the others, and what they answer. Sent like a {@link
- * Handshake}; an older node takes it for one of an unknown version.
+ * The request by which a member with a replaced disk recovers its identity, and the answers. It is
+ * sent like a {@link Handshake}, and an older node treats it as a handshake of an unknown version.
  */
 public sealed interface ReplacementMessage {
-    /** Of the first byte, where a hello has its version. */
+    /** The kind is the first byte, where a handshake has its version. */
     int REQUEST = 64;
 
     int MEMBER_INFO = 65;
@@ -23,20 +23,21 @@ public sealed interface ReplacementMessage {
     int MEMBER_INFO_WITHOUT_INCARNATION = 71;
 
     /**
-     * The node of this name has an empty directory, and wants to be the member it was.
+     * Asks for the identity of the member with this name, whose directory is now empty.
      *
-     * @param rpc where it is answered; empty where others know that. Earlier versions read none
+     * @param rpc the address for the answer, or empty if the other nodes know it. Earlier versions
+     *     cannot read an address
      */
     record Request(String name, String rpc) implements ReplacementMessage {}
 
     /**
-     * Who the member was.
+     * Describes the member whose disk was lost.
      *
-     * @param name of the sender
-     * @param node identity of the member
-     * @param lastIncarnation that the sender has heard of; earlier versions read no answer without
-     *     one
-     * @param lastGroup of which the sender has or had a replica
+     * @param name the sender's name
+     * @param node the member's identity
+     * @param lastIncarnation the member's latest incarnation that the sender knows. Earlier
+     *     versions cannot read an answer without one
+     * @param lastGroup the highest group of which the sender has or had a replica
      * @param level the feature level in force
      */
     record MemberInfo(
@@ -48,9 +49,9 @@ public sealed interface ReplacementMessage {
             implements ReplacementMessage {}
 
     /**
-     * No node of the name that was asked for belongs to the cluster.
+     * The cluster has no node with the requested name.
      *
-     * @param name of the sender
+     * @param name the sender's name
      */
     record Unlisted(String name) implements ReplacementMessage {}
 
@@ -84,7 +85,7 @@ public sealed interface ReplacementMessage {
         return out.toByteArray();
     }
 
-    /** Empty where it is something else, such as a {@link Handshake}. */
+    /** Returns empty for any other message, such as a {@link Handshake}. */
     static Optional<ReplacementMessage> decode(byte[] bytes) {
         int kind = bytes.length == 0 ? 0 : bytes[0];
         if (!Set.of(

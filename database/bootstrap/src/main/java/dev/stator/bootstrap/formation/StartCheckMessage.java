@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What a starting node asks other nodes before it writes to its directory, and their answers. The
- * question is sent like a {@link Handshake}, and is answered on the same connection. An older node
- * closes the connection without an answer.
+ * The request that a starting node sends to other nodes before it writes to its directory, and
+ * their answers. The request is sent like a {@link Handshake}, and is answered on the same
+ * connection. An older node closes the connection without an answer.
  */
 public sealed interface StartCheckMessage {
-    /** The first byte, where a hello has its version. */
+    /** The kind is the first byte, where a handshake has its version. */
     int REQUEST = 72;
 
     int IN_NO_CLUSTER = 73;
@@ -32,12 +32,12 @@ public sealed interface StartCheckMessage {
     /**
      * The sender belongs to a cluster.
      *
-     * @param name of the sender
-     * @param version of the sender's list of nodes
-     * @param listedNode the node of that list which has the name that was asked for
-     * @param activity of the namesake
-     * @param zones of all nodes of the list
-     * @param lastIncarnation the latest run of the namesake that the sender has heard of
+     * @param name the sender's name
+     * @param version the version of the sender's list of nodes
+     * @param listedNode the node of that list with the requested name
+     * @param activity whether that node is running
+     * @param zones the zones of all listed nodes
+     * @param lastIncarnation that node's latest incarnation that the sender knows
      */
     record InCluster(
             String name,
@@ -49,17 +49,19 @@ public sealed interface StartCheckMessage {
             Optional<IncarnationHistory> lastIncarnation)
             implements StartCheckMessage {}
 
-    /** What one node hears of another. The order is that of the codes. */
+    /** The state of the connection from another node. The order defines the codes. */
     enum Activity {
         /** It has no connection. */
         DISCONNECTED,
-        /** Its connection is open, and nothing arrives. That ends within seconds, either way. */
+        /**
+         * Its connection is open, but nothing arrives. Within seconds it either sends or times out.
+         */
         UNRESPONSIVE,
-        /** It has sent something since the question came. */
+        /** It has sent something since the request arrived. */
         RUNNING
     }
 
-    /** Tells a question from hellos and the other messages that are sent like them. */
+    /** Distinguishes a request from handshakes and the other messages that are sent like them. */
     static boolean isRequest(byte[] bytes) {
         return bytes.length > 0 && bytes[0] == REQUEST;
     }
@@ -102,7 +104,7 @@ public sealed interface StartCheckMessage {
                     case IN_CLUSTER -> readInCluster(in);
                     default ->
                             throw new MalformedEncodingException(
-                                    "unknown kind of inquiry: " + kind);
+                                    "unknown kind of start check message: " + kind);
                 };
         in.expectEnd();
         return read;

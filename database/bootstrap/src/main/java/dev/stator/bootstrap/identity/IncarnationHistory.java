@@ -10,16 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The runs of a node: how many there were, the present one included, and the random names of the
- * latest. A directory that was put back to an older copy, or copied, tells by its names of runs
- * that it is not what it was, although it may have counted as many: the runs that others know are
- * not in it.
+ * Counts the incarnations of a node, and keeps a random name for each recent one. A restored or
+ * copied directory may reach the same count as the original. Its names differ, so other nodes can
+ * detect it.
  *
- * @param incarnation counts the runs from 1 on; of the present one
- * @param names of the last runs, the present one's last; at most {@link #REMEMBERED}
+ * @param incarnation the number of the current incarnation, from 1
+ * @param names the names of at most {@link #REMEMBERED} incarnations, with the current one last
  */
 public record IncarnationHistory(long incarnation, List<Long> names) {
-    /** Runs that can be told from others of the same number; earlier ones are believed. */
+    /** The number of names that are kept. Older incarnations are assumed to match. */
     public static final int REMEMBERED = 256;
 
     public static final String FILE_NAME = "incarnation";
@@ -35,11 +34,11 @@ public record IncarnationHistory(long incarnation, List<Long> names) {
     }
 
     /**
-     * Returns the runs with one that begins, and writes nothing.
+     * Returns the stored history with a new incarnation added, and writes nothing.
      *
-     * @param initialized whether the directory has been in use: then there were runs before
-     * @param name of the new run, random
-     * @throws DamagedFileException where the runs cannot be read, or are missing
+     * @param initialized whether the directory has been in use, and so must have a history
+     * @param name a random name for the new incarnation
+     * @throws DamagedFileException if the history is unreadable or missing
      */
     public static IncarnationHistory plan(Disk dataDirectory, boolean initialized, long name)
             throws IOException {
@@ -51,13 +50,15 @@ public record IncarnationHistory(long incarnation, List<Long> names) {
                 .orElse(new IncarnationHistory(1, List.of(name)));
     }
 
-    /** Returns the runs that a directory has recorded, or empty if it has none. */
+    /** Returns the history that a directory has recorded, or empty if it has none. */
     public static Optional<IncarnationHistory> read(Disk dataDirectory) throws IOException {
         Optional<byte[]> content = new DurableFile(dataDirectory, FILE_NAME).read();
         return content.isPresent() ? Optional.of(decode(content.get())) : Optional.empty();
     }
 
-    /** Records these runs durably. No other node may hear of the present one before that. */
+    /**
+     * Stores the history durably. No other node may learn of the current incarnation before that.
+     */
     public void store(Disk dataDirectory) throws IOException {
         new DurableFile(dataDirectory, FILE_NAME).replace(encode());
     }
@@ -69,12 +70,12 @@ public record IncarnationHistory(long incarnation, List<Long> names) {
                 incarnation + 1, all.subList(Math.max(0, all.size() - REMEMBERED), all.size()));
     }
 
-    /** The name of the present run. */
+    /** Returns the name of the current incarnation. */
     public long name() {
         return names.getLast();
     }
 
-    /** Whether this is the node's own later, or same, history: the given run is part of it. */
+    /** Returns whether the given incarnation is part of this history. */
     public boolean includes(long earlier, long itsName) {
         long age = incarnation - earlier;
         return age >= 0
@@ -90,7 +91,7 @@ public record IncarnationHistory(long incarnation, List<Long> names) {
     }
 
     /**
-     * @throws DamagedFileException where it is not what {@link #encode} made
+     * @throws DamagedFileException if {@link #encode} did not write the bytes
      */
     public static IncarnationHistory decode(byte[] content) throws DamagedFileException {
         ByteBuffer bytes = ByteBuffer.wrap(content);

@@ -15,45 +15,43 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The identity of a node, minted into its data directory: a node is its directory, not its line in
- * a configuration file, and an empty directory is a new node. It is what keeps a node that lost its
- * disk from voting a second time.
+ * The identity of a node, stored in its data directory. An empty directory is a new node, whatever
+ * the configuration calls it. So a node that has lost its disk cannot vote twice.
  *
- * <p>States: none, minted (the first start creates the log and the store), initialized. From
- * initialized on, a log or store that is missing is a loss and not a first start: the runtime calls
- * {@link #markInitialized} once both exist durably and opens them from then on in the way that
- * refuses to create.
+ * <p>An identity is first <em>created</em>, and then <em>initialized</em>: the runtime calls {@link
+ * #markInitialized} once the WAL and the store are durable. From then on a missing WAL or store is
+ * data loss, and the runtime refuses to create it.
  *
  * @param id 128 random bits
- * @param initialized whether the first start has come to its end
- * @param level the feature level that the directory is written by; a program that does not know it
- *     refuses the directory
+ * @param initialized whether the first start has completed
+ * @param level the feature level of the directory's files. A program that does not know it refuses
+ *     the directory
  */
 public record NodeIdentity(UUID id, boolean initialized, int level) {
     public static final String FILE_NAME = "identity";
 
     /**
-     * The version is this and the level. Version 1 was of directories whose items are placed by
-     * another hash of their keys.
+     * The file's version is this number plus the feature level. Directories of version 1 place
+     * items by another hash of their keys.
      */
     private static final int VERSION_BEFORE_LEVELS = 1;
 
     private static final int CONTENT_BYTES = 4 + 16 + 1;
 
-    // What a directory may hold before it has an identity: an identity not quite written, and what
-    // mkfs leaves at the root of a file system.
+    // A directory without an identity may hold a partly written one, and the folder that mkfs
+    // creates.
     private static final Set<String> IGNORED =
             Set.of(DurableFile.unfinishedName(FILE_NAME), "lost+found");
 
-    /** Of a directory of the first level. */
+    /** Creates an identity at feature level 1. */
     public NodeIdentity(UUID id, boolean initialized) {
         this(id, initialized, 1);
     }
 
     /**
-     * Reads the identity, or mints it into an empty directory.
+     * Reads the identity, or creates it in an empty directory.
      *
-     * @param fresh the id to mint, drawn by the caller; used only where the directory is empty
+     * @param fresh the new id, drawn by the caller; used only where the directory is empty
      * @throws MissingIdentityException where there are files but no identity
      * @throws DamagedFileException where the identity cannot be read
      * @throws OtherFormatException where another version wrote it
@@ -90,7 +88,7 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
         return marked;
     }
 
-    /** Records durably that what follows may be of a higher feature level. */
+    /** Records durably that later writes may use a higher feature level. */
     public NodeIdentity raise(Disk dataDirectory, int higher) throws IOException {
         NodeIdentity raised = new NodeIdentity(id, initialized, higher);
         new DurableFile(dataDirectory, FILE_NAME).replace(raised.encode());

@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The latest run of each other node that this one has heard of, durably. One that comes back with a
- * history in which that run is missing has forgotten what it voted for: its directory was put back
- * to an older copy, or is a copy that goes its own way. It must not vote again.
+ * Stores the latest known incarnation of each other node, to detect stale copies. A node whose
+ * history lacks that incarnation runs on a restored or copied directory. It has forgotten votes,
+ * and must not vote again.
  *
- * <p>Used by any thread.
+ * <p>It is thread-safe.
  */
 public final class PeerIncarnations {
     public static final String FILE_NAME = "peers";
@@ -49,10 +49,9 @@ public final class PeerIncarnations {
     }
 
     /**
-     * Notes, durably, the present runs of other nodes.
+     * Records the current incarnations of other nodes durably.
      *
-     * @return whether they are what they were; where one is not, or the write fails, nothing is
-     *     noted
+     * @return false if one of them is a stale copy. Nothing is recorded then, or if the write fails
      */
     public synchronized boolean admit(Map<UUID, IncarnationHistory> nodes) throws IOException {
         SortedMap<UUID, Incarnation> noted = new TreeMap<>(latest);
@@ -72,13 +71,13 @@ public final class PeerIncarnations {
         return true;
     }
 
-    /** Returns whether a node's runs lack the one that was last heard of. It writes nothing. */
+    /** Returns whether a node's history lacks its last known incarnation. It writes nothing. */
     public boolean isStaleCopy(UUID node, IncarnationHistory incarnations) {
         Incarnation known = latest.get(node);
         return known != null && !incarnations.includes(known.number, known.name);
     }
 
-    /** The latest run of another node that was heard of. */
+    /** Returns another node's latest known incarnation. */
     public Optional<IncarnationHistory> latest(UUID node) {
         return Optional.ofNullable(latest.get(node))
                 .map(last -> new IncarnationHistory(last.number, List.of(last.name)));

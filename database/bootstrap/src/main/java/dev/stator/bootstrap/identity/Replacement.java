@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A directory in the place of one that was lost. Its node keeps its identity, and goes on counting
- * its runs, so that the others know it; but it has forgotten what its replicas promised. The
- * directory tells which groups may have had one, for ever: those take no part until their leaders
- * have taken them back.
+ * Marks a data directory that replaces a lost one. The node keeps its identity and continues to
+ * count its incarnations, so the others accept it. But it has forgotten its replicas' promises. The
+ * directory therefore records permanently which groups may have had a replica. These replicas take
+ * no part until their leaders readmit them.
  */
 public final class Replacement {
     public static final String FILE_NAME = "replacement";
@@ -39,18 +39,19 @@ public final class Replacement {
     private Replacement() {}
 
     /**
-     * Whether a file is nothing to lose, in a directory without an identity: what {@link #prepare}
-     * has begun, and what a new file system has.
+     * Returns whether a file may be ignored in a directory without an identity. These are the files
+     * of an interrupted {@link #prepare} and of a new file system.
      */
     public static boolean mayReplace(String file) {
         return REPLACEABLE_FILES.contains(file);
     }
 
     /**
-     * Prepares a directory. What a crash leaves of that has no identity, and is prepared again.
+     * Prepares a directory. The identity is written last, so the preparation is redone after a
+     * crash.
      *
-     * @param lastIncarnation of the node, as far as others have heard of it
-     * @param lastGroup of which the node may have had a replica
+     * @param lastIncarnation the node's latest incarnation that the others know
+     * @param lastGroup the highest group of which the node may have had a replica
      */
     public static void prepare(
             Disk directory, UUID node, IncarnationHistory lastIncarnation, long lastGroup)

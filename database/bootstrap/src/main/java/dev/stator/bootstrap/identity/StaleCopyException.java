@@ -2,7 +2,10 @@ package dev.stator.bootstrap.identity;
 
 import java.io.IOException;
 
-/** Other nodes have found that a data directory lacks runs of its node. It must not vote again. */
+/**
+ * Other nodes have found that a data directory lacks incarnations of its node. It must not vote
+ * again.
+ */
 public final class StaleCopyException extends IOException {
     private static final long serialVersionUID = 1L;
 

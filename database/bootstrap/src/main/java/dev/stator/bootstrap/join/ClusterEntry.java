@@ -15,9 +15,9 @@ import java.util.Optional;
  *
  * <pre>
  * check    asks the other nodes whether the node may start, or prepares a replaced disk
- *          (the caller then begins a run in the directory)
+ *          (the caller then begins an incarnation in the directory)
  * enter    the node is a member already, joins, or forms a cluster with the others
- * receive  the member answers other nodes that start
+ * serve    the member answers other nodes that start
  * </pre>
  *
  * <p>The first two wait without bound. Any call or callback may end the start with a {@link
@@ -54,7 +54,9 @@ public final class ClusterEntry {
         inbox.add(message);
     }
 
-    /** Continues once the node may begin a run. Nothing is written before it has passed. */
+    /**
+     * Continues once the node may begin an incarnation. Nothing is written before it has passed.
+     */
     public void check(Continuation then) throws IOException {
         if (config.flags().diskReplaced() && directory.isUnused()) {
             new DiskReplacement(config, directory, port, inbox, check)
@@ -71,7 +73,7 @@ public final class ClusterEntry {
         }
     }
 
-    /** Checks the zone and the roles of a member. A node that joins has no place yet. */
+    /** Checks the zone and the roles of a member. A joining node is not listed yet. */
     private void checkZoneAndRoles() throws IOException {
         Optional<NodeId> self = directory.identity().map(NodeIdentity::nodeId);
         Optional<InitialCluster> initialCluster = directory.initialCluster();
@@ -88,7 +90,7 @@ public final class ClusterEntry {
     /**
      * Continues once the node belongs to a cluster.
      *
-     * @param disk the directory, as the run that has begun writes to it
+     * @param disk the directory, as the new incarnation writes to it
      */
     public void enter(Disk disk, StartingNode self, Callback<Entered> then) throws IOException {
         IdentityFiles files = new IdentityFiles(disk);
@@ -119,7 +121,7 @@ public final class ClusterEntry {
     /**
      * Answers the messages of other nodes from now on.
      *
-     * @return the part to which the caller passes their inquiries
+     * @return the part to which the caller passes their start check requests
      */
     public StartResponder serve(Entered entered, MemberPort member) {
         StartResponder responder =

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the formation of a cluster for one node. Afterwards it answers the nodes that have not heard
- * that the cluster is formed, and passes the other messages to {@link StartResponder}.
+ * Runs the formation of a cluster for one node. Afterwards it answers the nodes that do not know
+ * yet that the cluster is formed, and passes the other messages to {@link StartResponder}.
  */
 final class ClusterFormation {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormation.class);
@@ -89,8 +89,8 @@ final class ClusterFormation {
     /**
      * Continues once this node belongs to a cluster.
      *
-     * @param check is repeated during the wait, because members that were down at first ignore a
-     *     stranger's hellos
+     * @param check is repeated during the wait, because members that were down at first ignore an
+     *     unlisted node's handshakes
      */
     void await(StartCheckResult.Check check, Callback<InitialCluster> then) throws IOException {
         inbox.clear();
@@ -106,7 +106,7 @@ final class ClusterFormation {
             then.accept(formed.get());
             return;
         }
-        // A tick causes several hellos, so a tick after each hello would multiply them.
+        // A tick causes several handshakes, so a tick after each handshake would multiply them.
         if (port.nanos() - tickAtNanos >= 0) {
             protocol.onTick();
             tickAtNanos = port.nanos() + TICK_NANOS;
@@ -149,7 +149,7 @@ final class ClusterFormation {
         try {
             answer(message);
         } catch (MalformedEncodingException e) {
-            LOG.warn("a hello that cannot be read: {}", e.getMessage());
+            LOG.warn("a handshake that cannot be read: {}", e.getMessage());
         }
         if (toPersist.isPresent()) {
             InitialCluster initialCluster = toPersist.get();

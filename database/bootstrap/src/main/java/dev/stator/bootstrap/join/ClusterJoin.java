@@ -45,7 +45,7 @@ final class ClusterJoin {
     /**
      * Returns whether the node has to join: it is in no cluster, or was removed from its cluster. A
      * node whose new roles would lose its replicas has to join too. Those roles are valid only
-     * after a removal, of which the node may not have heard.
+     * after a removal, of which the node may not know.
      */
     static boolean isNeeded(EntryConfig config, IdentityFiles files, NodeId self)
             throws IOException {
@@ -58,7 +58,7 @@ final class ClusterJoin {
                         .isEmpty();
     }
 
-    /** Continues once a member has welcomed the node. */
+    /** Continues once a member has accepted the node. */
     void run(NodeId self, Continuation then) throws IOException {
         inbox.clear();
         ask(new JoinMessage.Request(config.entryOf(self)).encode(), then);
@@ -139,7 +139,10 @@ final class ClusterJoin {
                 "node '%s' answers: %s".formatted(refused.name(), refused.reason()));
     }
 
-    /** Records the membership. The genesis is written last, so an interrupted start joins again. */
+    /**
+     * Records the membership. The initial cluster is written last, so an interrupted start joins
+     * again.
+     */
     static void enter(IdentityFiles files, JoinMessage.JoinAccepted acceptance) throws IOException {
         KnownNodes.begin(files.disk(), acceptance.nodes());
         files.store(acceptance.initialCluster());

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives an empty directory the identity of the member whose disk was lost, see {@link Replacement}.
  * Every other node has to report what it knows about the member, because a single node may know its
- * latest run or group. There is nothing to refill if the other nodes belong to no cluster yet, or
- * do not know this node.
+ * latest incarnation or group. There is nothing to rebuild if the other nodes belong to no cluster
+ * yet, or do not know this node.
  *
  * <p>The configuration may list only some nodes, or nodes that are gone. So, once a node has
  * reported the member's identity, the member asks to join, and the control plane answers with the
@@ -41,12 +41,12 @@ final class DiskReplacement {
     private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The rounds to wait for optional answers: from drained nodes, and after a node has called this
-     * one a stranger.
+     * The rounds to wait for optional answers: from drained nodes, and after a node has reported
+     * this one as unlisted.
      */
     private static final int ROUNDS_OF_GRACE = 10;
 
-    /** The run history of a member that no node has heard from. */
+    /** The history of a member that has never contacted another node. */
     private static final IncarnationHistory INITIAL_HISTORY =
             new IncarnationHistory(1, List.of(0L));
 
@@ -74,7 +74,7 @@ final class DiskReplacement {
     private int round;
     private int acceptedInRound;
 
-    /** The round in which a node first called this one a stranger, or zero. */
+    /** The round in which a node first reported this one as unlisted, or zero. */
     private int unlistedInRound;
 
     DiskReplacement(
@@ -198,7 +198,7 @@ final class DiskReplacement {
     /**
      * Asks for the list of nodes by a request to join. It asks only right after a node has
      * confirmed the membership, because a removed member would join again. It also waits for the
-     * start check, because the request would take the address from a running namesake.
+     * start check, because the request would take the address from a running node of the same name.
      */
     private void askForList(MemberInfo info) {
         if (info.level() >= FeatureLevel.NODES_JOIN
@@ -236,9 +236,9 @@ final class DiskReplacement {
     }
 
     /**
-     * Returns the address to put into a question, or an empty string. The other nodes may not know
-     * a joining node, or may have an old address. Some rounds omit the address, because earlier
-     * versions cannot read a question that has one.
+     * Returns the address to put into a request, or an empty string. The other nodes may not know a
+     * joining node, or may have an old address. Some rounds omit the address, because earlier
+     * versions cannot read a request that has one.
      */
     private String ownAddress() {
         boolean mayBeRead = acceptance.isPresent() || checkResult == StartCheckResult.UNLISTED;

@@ -23,7 +23,7 @@ public interface EntryPort {
      */
     Consumer<byte[]> senderTo(String name, String address);
 
-    /** Sends a question that is answered on its connection. The reply may never come. */
+    /** Sends a request that is answered on its connection. The reply may never come. */
     void ask(String name, String address, byte[] request, Callback<Reply> then);
 
     /** Returns a random number from zero to below the bound. */
@@ -39,7 +39,7 @@ public interface EntryPort {
         void accept(T result) throws IOException;
     }
 
-    /** The outcome of a question. */
+    /** The outcome of a request. */
     sealed interface Reply {
         record Answer(Bytes content) implements Reply {}
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The small files of a data directory that say who its node is, and in which cluster. */
+/** The small files of a data directory that identify its node and its cluster. */
 public record IdentityFiles(Disk disk) {
     /**
      * The file that holds the {@link InitialCluster}, and so makes the node a member of a cluster.
@@ -26,17 +26,17 @@ public record IdentityFiles(Disk disk) {
 
     private static final String STALE_COPY_FILE = "forgetful";
 
-    /** A node's identity and its runs, including the one that begins. */
+    /** A node's identity and its incarnations, including the one that begins. */
     public record PlannedStart(NodeIdentity identity, IncarnationHistory incarnations) {}
 
-    /** What a directory held before a run, and gets back if the start fails. */
+    /** The state of a directory before a start, which is restored if the start fails. */
     public record PriorState(boolean hasIdentity, Optional<IncarnationHistory> incarnations) {}
 
     public Optional<NodeIdentity> identity() throws IOException {
         return NodeIdentity.read(disk);
     }
 
-    /** Returns the genesis of the directory's cluster, or empty if it belongs to none. */
+    /** Returns empty if the directory belongs to no cluster. */
     public Optional<InitialCluster> initialCluster() throws IOException {
         return new DurableFile(disk, CLUSTER_FILE).read().map(InitialCluster::decode);
     }
@@ -45,16 +45,17 @@ public record IdentityFiles(Disk disk) {
         new DurableFile(disk, CLUSTER_FILE).replace(initialCluster.encode());
     }
 
-    /** Returns the recorded runs, or empty if there was none. */
+    /** Returns the recorded incarnations, or empty if there was none. */
     Optional<IncarnationHistory> incarnations() throws IOException {
         return IncarnationHistory.read(disk);
     }
 
     /**
-     * Returns the run that begins, which the caller must store before another node hears of it.
+     * Returns the incarnation that begins, which the caller must store before another node learns
+     * of it.
      *
      * @param fresh the identity that an empty directory gets, which is the only write
-     * @param name a random name for the run
+     * @param name a random name for the incarnation
      */
     public PlannedStart planStart(UUID fresh, long name) throws IOException {
         NodeIdentity identity = NodeIdentity.openOrCreate(disk, fresh);
@@ -63,15 +64,15 @@ public record IdentityFiles(Disk disk) {
                 identity, IncarnationHistory.plan(disk, identity.initialized(), name));
     }
 
-    /** Returns what {@link #undoStart} needs. Call it before the first write of a run. */
+    /** Returns what {@link #undoStart} needs. Call it before the first write of a start. */
     public PriorState priorState() throws IOException {
         boolean hasIdentity = identity().isPresent();
         return new PriorState(hasIdentity, hasIdentity ? incarnations() : Optional.empty());
     }
 
     /**
-     * Undoes the writes of a start. Call it only if no other node has heard of the run: such a node
-     * would take the directory for an older copy.
+     * Undoes the writes of a start. Call it only if no other node knows the new incarnation: such a
+     * node would take the directory for a stale copy.
      *
      * @param isRefused whether it is certain that no cluster has accepted a new identity
      */
@@ -86,14 +87,14 @@ public record IdentityFiles(Disk disk) {
     }
 
     /**
-     * Marks the directory as an older copy, because another node knows runs that it lacks. Every
-     * later start refuses it, also while no such node is up.
+     * Marks the directory as a stale copy, because another node knows incarnations that it lacks.
+     * Every later start refuses it, also while no such node is up.
      */
     public void markStaleCopy(String reason) throws IOException {
         new DurableFile(disk, STALE_COPY_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Fails if the directory is {@linkplain #markStaleCopy marked} as an older copy. */
+    /** Fails if the directory is {@linkplain #markStaleCopy marked} as a stale copy. */
     public void checkNotStaleCopy() throws IOException {
         Optional<byte[]> reason = new DurableFile(disk, STALE_COPY_FILE).read();
         if (reason.isPresent()) {
@@ -117,11 +118,12 @@ public record IdentityFiles(Disk disk) {
                         Replacement.mayReplace(file) || file.equals(NodeIdentity.FILE_NAME));
     }
 
-    /** Deletes the identity and the runs of an {@linkplain #isUnused unused} directory. */
+    /** Deletes the identity and the incarnations of an {@linkplain #isUnused unused} directory. */
     void deleteIdentity() throws IOException {
         Invariants.check(
                 isUnused(), "the identity of a used directory is to be deleted", disk, disk.list());
-        // The runs are deleted first: a first start also passes through an identity without runs.
+        // The incarnations are deleted first: a first start also passes through an identity without
+        // incarnations.
         for (String file : List.of(IncarnationHistory.FILE_NAME, NodeIdentity.FILE_NAME)) {
             if (disk.list().contains(file)) {
                 disk.delete(file);

@@ -31,7 +31,7 @@ public final class KnownNodes {
         this.current = current;
     }
 
-    /** Reads the stored list. Without one, the list holds the founders. */
+    /** Reads the stored list. Without one, the list holds the initial nodes. */
     public static KnownNodes open(Disk disk, InitialCluster initialCluster) throws IOException {
         DurableFile file = new DurableFile(disk, IdentityFiles.NODES_FILE);
         return new KnownNodes(

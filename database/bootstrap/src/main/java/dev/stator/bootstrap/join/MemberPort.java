@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** What the running roles of a member know and do for {@link StartResponder}. */
+/** Gives {@link StartResponder} access to the running roles of a member. */
 public interface MemberPort {
-    /** Returns the latest run of another node that this one has recorded. */
+    /** Returns the latest incarnation of another node that this one has recorded. */
     Optional<IncarnationHistory> lastIncarnationOf(NodeId node);
 
     /**

@@ -25,14 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the {@link StartCheckMessage} of a starting node, and refuses the start by {@link
- * StartRules}. An unreachable node raises no objection, so the nodes of a cluster can start in any
- * order.
+ * Asks other nodes whether this node may start, before it writes to its directory. The check
+ * catches a copied or stale directory, a name that is in use, and a directory of another cluster.
+ * {@link StartRules} evaluates the answers. An unreachable node never causes a refusal, so the
+ * nodes of a cluster can start in any order.
  */
 final class StartCheck implements StartCheckResult.Check {
     private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
 
-    /** A member asks at most this many nodes. One node that hears a namesake is enough. */
+    /**
+     * A member asks at most this many nodes. One answer suffices to detect a running node of the
+     * same name.
+     */
     private static final int ASKED_BY_MEMBER_MAX = 16;
 
     /** A node that hangs delays the start of a member by this time. */
@@ -45,14 +49,14 @@ final class StartCheck implements StartCheckResult.Check {
      */
     private static final long CONFIRM_AFTER_MILLIS = 300;
 
-    /** A silent connection times out within this many inquiries. */
+    /** An unresponsive connection times out within this many attempts. */
     private static final int ATTEMPTS_MAX = 6;
 
     private final EntryConfig config;
     private final IdentityFiles directory;
     private final EntryPort port;
 
-    /** Whether a node closed the connection on the last inquiry, as earlier versions do. */
+    /** Whether a node closed the connection on the last request, as earlier versions do. */
     private boolean isUnanswered;
 
     StartCheck(EntryConfig config, IdentityFiles directory, EntryPort port) {
@@ -154,7 +158,10 @@ final class StartCheck implements StartCheckResult.Check {
         return rules.isListed(answers) ? StartCheckResult.LISTED : StartCheckResult.UNLISTED;
     }
 
-    /** The mark is the one trace of this refusal: the witness may be down at the next start. */
+    /**
+     * Refuses a stale copy and marks its directory, because the node that has detected it may be
+     * down at the next start.
+     */
     private void refuseStaleCopy(StartRules rules, List<InCluster> answers) throws IOException {
         directory.checkNotStaleCopy();
         Optional<String> reporter =
@@ -168,15 +175,15 @@ final class StartCheck implements StartCheckResult.Check {
             try {
                 directory.markStaleCopy(reason);
             } catch (IOException e) {
-                LOG.error("the directory could not be marked as an older copy: {}", e.getMessage());
+                LOG.error("the directory could not be marked as a stale copy: {}", e.getMessage());
             }
             throw new StaleCopyException(reason);
         }
     }
 
     /**
-     * Repeats the inquiry while a namesake is silent, because it may have lost power or may only
-     * pause.
+     * Retries while the listed node of this name is unresponsive, because it may have lost power or
+     * may only be paused.
      */
     private void askUntilCertain(
             StartRules rules,
@@ -200,7 +207,7 @@ final class StartCheck implements StartCheckResult.Check {
         new Round(answered).ask(others, waitMillis);
     }
 
-    /** One inquiry to each node. It ends with the last reply, or when its time is up. */
+    /** One request to each node. It ends with the last reply, or when its time is up. */
     private final class Round {
         private final Callback<List<InCluster>> then;
 
@@ -232,7 +239,7 @@ final class StartCheck implements StartCheckResult.Check {
                 case Reply.Answer(var content) -> read(index, content.toArray());
                 case Reply.HungUp() -> isUnanswered = true;
                 case Reply.Unreachable(String reason) ->
-                        LOG.debug("an inquiry has no answer: {}", reason);
+                        LOG.debug("a start check request has no answer: {}", reason);
             }
             pending--;
             if (pending == 0) {

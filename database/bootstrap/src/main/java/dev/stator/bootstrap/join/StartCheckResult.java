@@ -7,14 +7,14 @@ import java.io.IOException;
 enum StartCheckResult {
     /** No node of a cluster has answered. */
     UNKNOWN,
-    /** The other nodes may run a version that does not answer inquiries. */
+    /** The other nodes may run a version that does not answer start check requests. */
     UNCHECKED,
     /** The cluster lists the directory's node. */
     LISTED,
-    /** The cluster does not list the directory's node, and its flags let it join or be filled. */
+    /** The cluster does not list the directory's node, and its flags let it join or be rebuilt. */
     UNLISTED;
 
-    /** Determines the standing. A start repeats the check while it waits for other nodes. */
+    /** Runs the start check. A start repeats the check while it waits for other nodes. */
     interface Check {
         /** Throws a {@link StartRefusedException}, now or later, if the node must not start. */
         void run(Callback<StartCheckResult> then) throws IOException;

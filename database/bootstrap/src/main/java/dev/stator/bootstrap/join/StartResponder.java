@@ -39,7 +39,9 @@ public final class StartResponder {
         this.member = member;
     }
 
-    /** Answers the inquiry of the starting node with this name. Any thread may call it. */
+    /**
+     * Answers the start check request of the starting node with this name. Any thread may call it.
+     */
     public void answerStartCheck(String asking, Consumer<StartCheckMessage> answer) {
         NodeList present = nodes.current();
         Optional<ClusterNode> listedNode = present.named(asking);
@@ -67,7 +69,7 @@ public final class StartResponder {
         }
     }
 
-    /** Tells a node with an empty directory what this node knows about the member of its name. */
+    /** Sends a node with an empty directory what this node knows about the member of its name. */
     void answer(ReplacementMessage.Request request) {
         Optional<ClusterNode> known = nodes.current().named(request.name());
         if (known.isEmpty()) {
@@ -89,7 +91,7 @@ public final class StartResponder {
     private Optional<ReplacementMessage.MemberInfo> infoOf(NodeId lost) {
         OptionalLong lastGroup = member.lastGroup();
         Optional<IncarnationHistory> lastIncarnation = member.lastIncarnationOf(lost);
-        // A node that has heard no other node yet does not know the feature level either.
+        // A node that has reached no other node yet does not know the feature level either.
         if (lastGroup.isEmpty()
                 || (lastIncarnation.isEmpty() && member.featureLevel() < FeatureLevel.NODES_JOIN)) {
             return Optional.empty();
@@ -126,8 +128,8 @@ public final class StartResponder {
     }
 
     /**
-     * Adds the configured address to an entry without one, because the newcomer's configuration may
-     * lack it.
+     * Adds the configured address to an entry without one, because the joining node's configuration
+     * may lack it.
      */
     private ClusterNode withAddress(ClusterNode known) {
         List<String> at = config.addressesOf(known);

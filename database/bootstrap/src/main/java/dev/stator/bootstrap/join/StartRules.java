@@ -64,7 +64,8 @@ record StartRules(
     }
 
     /**
-     * Returns the name of a node that knows a run of the directory's node which these runs lack.
+     * Returns the name of a node that knows an incarnation of the directory's node which this
+     * history lacks.
      */
     Optional<String> reporterOfStaleCopy(List<InCluster> answers, IncarnationHistory history) {
         return ofOwnCluster(answers).stream()

@@ -1,5 +1,5 @@
 /**
- * How a starting node enters a cluster: the start check, formation, joining, and the refill of a
+ * How a starting node enters a cluster: the start check, formation, joining, and the rebuild of a
  * replaced disk. The package has no thread, clock, socket or randomness. It gets them from an
  * {@link dev.stator.bootstrap.join.EntryPort}, so the server and the simulator run the same
  * classes.

@@ -7,20 +7,25 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Up to when a peer's writes have arrived here, without a look at its clock. If a poll has shown so
- * many saves, a {@link StreamWatermark} after a later save was set after the poll began.
+ * Tracks the time up to which a remote region's writes have arrived here, without relying on that
+ * region's clock.
+ *
+ * <p>The remote region counts the saves of its progress, and each {@link StreamWatermark} carries
+ * that count. If a poll has returned the count n, a watermark with a higher count was set after the
+ * poll began. Once the remote cursors have passed that watermark, all writes from before the poll
+ * are here.
  */
 final class ArrivalTracker {
     private static final int POLLS_MAX = 64;
 
-    /** A larger difference between the two clocks here means that the wall clock was set back. */
+    /** If the wall clock falls further than this behind the monotonic clock, it was set back. */
     private static final long DRIFT_MILLIS_MAX = 500;
 
     private record Poll(long saves, long beganNanos) {}
 
     private final ReplicatorContext context;
 
-    /** For each number of saves that no mark has passed, the last poll that has shown it. */
+    /** The last poll that returned each save count, until a watermark passes that count. */
     private final List<Poll> polls = new ArrayList<>();
 
     private OptionalLong upToNanos = OptionalLong.empty();
@@ -28,7 +33,7 @@ final class ArrivalTracker {
     private OptionalLong failedNanos = OptionalLong.empty();
 
     /**
-     * @param upToMillis what an earlier term has found
+     * @param upToMillis the time that an earlier term has saved
      */
     ArrivalTracker(ReplicatorContext context, Optional<Long> upToMillis, boolean isRecovering) {
         this.context = context;
@@ -59,14 +64,14 @@ final class ArrivalTracker {
         polls.add(new Poll(saves, beganNanos));
     }
 
-    /** The peer's cursors have passed a mark that followed so many saves. */
+    /** Records that the remote cursors have passed a watermark with this save count. */
     void passed(long saves) {
         while (!polls.isEmpty() && polls.getFirst().saves() < saves) {
             advanceTo(polls.removeFirst().beganNanos());
         }
     }
 
-    /** All writes that the peer acknowledged before this time are here. */
+    /** Records that all writes that the remote region acknowledged before this time are here. */
     void advanceTo(long nanos) {
         if (upToNanos.isEmpty() || nanos - upToNanos.getAsLong() > 0) {
             upToNanos = OptionalLong.of(nanos);
@@ -74,12 +79,12 @@ final class ArrivalTracker {
         }
     }
 
-    /** The peer counts its saves anew. */
+    /** Discards the polls, because the remote region's save count has restarted. */
     void forgetPolls() {
         polls.clear();
     }
 
-    /** The link has failed, or a region has lost writes. */
+    /** Records that the link has failed, or that a region has lost writes. */
     void failed() {
         failedNanos = OptionalLong.of(context.port.nowNanos());
     }
@@ -89,7 +94,10 @@ final class ArrivalTracker {
                 || (failedNanos.isPresent() && upToNanos.getAsLong() - failedNanos.getAsLong() < 0);
     }
 
-    /** The time stays the same between two arrivals, so that an idle table saves nothing. */
+    /**
+     * Returns the time up to which all writes have arrived. It stays the same between two arrivals,
+     * so that an idle table saves nothing.
+     */
     Optional<Long> upToMillis() {
         if (upToNanos.isEmpty()) {
             return Optional.empty();

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** An item of the {@link ProgressStore} as a {@link FencedCheckpoint}, with its failures. */
+/**
+ * An item of the {@link ProgressStore}, written as a {@link FencedCheckpoint}. It also tracks
+ * failed reads and writes.
+ */
 final class FencedItem {
     private static final FencedCheckpoint.Layout LAYOUT =
             new FencedCheckpoint.Layout("saves", ProgressStore.HOLDER);
@@ -59,7 +62,7 @@ final class FencedItem {
     }
 
     /**
-     * Makes an attempt, unless one is under way or has succeeded.
+     * Tries to claim the item, unless a claim is in flight or has succeeded.
      *
      * @param claimed gets the item as it was before the claim; without attributes if it is new
      */

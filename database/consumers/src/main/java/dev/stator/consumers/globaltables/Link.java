@@ -22,7 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates one table to one peer: the stream brings the writes, and passes bring what it cannot.
+ * Replicates one table to one remote region: the stream brings the writes, and passes bring what it
+ * cannot.
  *
  * <pre>
  * STARTING     it claims its item, and finds the cursors
@@ -34,11 +35,11 @@ import org.jspecify.annotations.Nullable;
  * Three rules make it safe, also for a process that has lost its lease:
  *
  * <ul>
- *   <li>Cursors and pass are saved by one write. Cursors skip only together with an order for a
- *       pass over all keys, which begins after they have been found.
- *   <li>The stream's writes carry the round of the last save that succeeded. Whoever has the item
- *       next starts no further than these cursors, so no old cursor meets a new round.
- *   <li>Peers learn that a pass has ended only from what has been saved.
+ *   <li>Cursors and pass are saved by one write. Cursors skip only together with a scheduled pass
+ *       over all keys, which begins after they have been found.
+ *   <li>The stream's writes carry the round of the last save that succeeded. The next holder starts
+ *       no further than these cursors, so no old cursor meets a new round.
+ *   <li>Remote regions learn that a pass has ended only from what has been saved.
  * </ul>
  */
 final class Link {
@@ -53,7 +54,9 @@ final class Link {
     private final LocalReplica replica;
     private final FencedItem item;
 
-    /** What to save next, but for the parts that the sender, the pass and the findings hold. */
+    /**
+     * The state to save next, except for the parts that the sender, the pass and the findings hold.
+     */
     private LinkState state;
 
     private LinkState saved;
@@ -62,7 +65,7 @@ final class Link {
     private @Nullable Pass pass;
     private StreamWatermark arrived;
 
-    /** The time of a mark that was set before the clock went back. */
+    /** The time of a watermark that was set before the clock went back. */
     private long outdatedMillis;
 
     private long savedNanos;
@@ -154,7 +157,10 @@ final class Link {
                 .or(() -> Optional.ofNullable(pass).flatMap(Pass::cause));
     }
 
-    /** While a pass must bring writes, any write since the last mark may be among them. */
+    /**
+     * Returns the replication latency. During a catch-up, any write since the last watermark may be
+     * missing.
+     */
     long latencyMillis() {
         long ofStream = sender == null ? 0 : sender.latencyMillis();
         return isCatchingUp() && arrived.wallMillis() > 0
@@ -284,7 +290,7 @@ final class Link {
 
     /**
      * The passes of all tables are spread over the first half of their rounds. While a round cannot
-     * end, the peers that are reachable are still verified daily.
+     * end, the regions that are reachable are still verified daily.
      */
     private boolean isDailyPassDue() {
         long roundMillis = replica.context.roundMillis;
@@ -315,7 +321,10 @@ final class Link {
         state = state.withProgress(progress).withPass(Optional.empty()).withCompleted(done.round());
     }
 
-    /** The peer may have lost what it had acknowledged. */
+    /**
+     * Resets the watermark, because the remote region may have lost writes that it had
+     * acknowledged.
+     */
     void withdrawArrival() {
         arrived = StreamWatermark.NONE;
     }

@@ -18,17 +18,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What a term knows of its table. {@link TableReplication} changes it, and the links read it. */
+/**
+ * This region's replica of a global table, as one term knows it. {@link TableReplication} changes
+ * it, and the links read it.
+ */
 final class LocalReplica {
     final ReplicatorContext context;
     final String id;
 
-    /** By the ids of their replicas. */
+    /** The remote replicas, by id. */
     final SortedMap<String, RemoteReplica> remotes = new TreeMap<>();
 
     GlobalTableState listed;
 
-    /** What the peers can read. Passes are ordered only for an epoch that has been saved. */
+    /**
+     * The saved progress, which remote regions can read. Passes are scheduled only for an epoch
+     * that has been saved.
+     */
     ReplicaProgress saved = ReplicaProgress.NONE;
 
     long epoch;
@@ -71,7 +77,7 @@ final class LocalReplica {
                                 .toList()));
     }
 
-    /** Returns whether a peer has begun the next round. */
+    /** Returns whether a remote region has begun the next round. */
     boolean isBehind() {
         Optional<Long> next = Optional.of(global().round() + 1);
         return remotes.values().stream().anyMatch(remote -> remote.round().equals(next));

@@ -36,17 +36,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves one replica of a global table through its states, and keeps its record in line with what
- * the peers say. {@link ReplicaChanges} has the rules; a repeated or late step does no harm.
+ * the remote regions report. {@link ReplicaChanges} has the rules; a repeated or late step does no
+ * harm.
  *
  * <pre>
- * CREATING        until every peer has seeded it, and it has begun to send to every peer
+ * CREATING        until every remote region has seeded it, and it has begun to send to each
  * ACTIVE          if it is the first replica, it creates those that are CREATING and missing
- * DELETING,       it waits until its writes and settings have reached every peer, tells each peer,
- * DISASSOCIATING  and is then deleted or becomes regional
+ * DELETING,       it waits until its writes and settings have reached every remote region,
+ * DISASSOCIATING  notifies each, and is then deleted or becomes regional
  * </pre>
  *
- * A peer's {@code Removed} makes it regional, unless it has handed all its writes over. Silence and
- * {@code Missing} do nothing.
+ * The answer {@code Removed} makes the table regional, unless it has handed all its writes over. A
+ * region that is down or answers {@code Missing} changes no state.
  */
 public final class Membership {
     /** Lets the writes finish that a router had admitted before the replica stopped serving. */
@@ -59,13 +60,18 @@ public final class Membership {
     private final ConsumerPort port;
     private final Peers remoteRegions;
 
-    /** The peers that know that this replica has left. */
+    /** The remote replicas that know that this replica has left. */
     private final Set<String> notifiedOfLeaving = new TreeSet<>();
 
-    /** The peers for which a call is open. An unreachable one must not hold up other steps. */
+    /**
+     * The remote replicas with a call in flight. An unreachable one must not hold up other steps.
+     */
     private final Set<String> called = new TreeSet<>();
 
-    /** Since when a peer says that it is ACTIVE although the record has it as leaving. */
+    /**
+     * Since when each remote replica has reported ACTIVE although the local record has it as
+     * leaving.
+     */
     private final Map<String, Long> contradictedSinceNanos = new TreeMap<>();
 
     private @Nullable Long lastWriteNanos;
@@ -82,7 +88,7 @@ public final class Membership {
         this.remoteRegions = remoteRegions;
     }
 
-    /** Takes whether a peer knows another cluster as this region. */
+    /** Sets whether a remote region knows another cluster under this region's name. */
     void setDuplicate(boolean value) {
         isDuplicate = value;
     }
@@ -90,7 +96,7 @@ public final class Membership {
     /**
      * Begins what is due, and returns at once.
      *
-     * @param descriptions the last answer of each peer, by the id of its replica
+     * @param descriptions the last answer of each remote region, by the id of its replica
      */
     public void step(
             GlobalTableState state,
@@ -136,7 +142,10 @@ public final class Membership {
                 : new ReplicaChange.FollowRemoval(id, reportedBy.region());
     }
 
-    /** Returns what descriptions are to say of the replicas. Silence changes nothing. */
+    /**
+     * Returns changes that record each replica's generation and fault. A region that has not
+     * answered causes none.
+     */
     private List<ReplicaChange> observations(
             GlobalTable global, Map<String, RemoteAnswer.Description> descriptions) {
         List<ReplicaChange> observations = new ArrayList<>();
@@ -177,7 +186,7 @@ public final class Membership {
         return observations;
     }
 
-    /** Returns what the peers' descriptions may call for. Removals come first. */
+    /** Returns the changes that the remote descriptions may require. Removals come first. */
     private List<ReplicaChange> changesFromRemotes(
             TableDescriptor table, Map<String, RemoteAnswer.Description> descriptions) {
         List<ReplicaChange> changes = new ArrayList<>();
@@ -185,8 +194,8 @@ public final class Membership {
         List<TableDescriptor> sources = new ArrayList<>();
         for (Replica remote : globalOf(table).remotes()) {
             if (descriptions.get(remote.id()) instanceof RemoteAnswer.Left) {
-                // A replica that leaves by itself says so first, so an operator has removed this
-                // one.
+                // A replica that leaves by itself announces that first, so an operator has removed
+                // this one.
                 boolean isExpected =
                         remote.status().isLeaving()
                                 || (globalOf(table).own().status().isLeaving()
@@ -218,7 +227,9 @@ public final class Membership {
         return changes;
     }
 
-    /** Returns the peer's table, if it has described itself and not another replica. */
+    /**
+     * Returns the remote table, unless the answer describes another replica than the expected one.
+     */
     private static Optional<TableDescriptor> tableOf(
             Replica remote, Map<String, RemoteAnswer.Description> descriptions) {
         if (!(descriptions.get(remote.id()) instanceof RemoteAnswer.Replica described)) {
@@ -265,7 +276,10 @@ public final class Membership {
                                 && hasSeeded(described.progress(), global.own().id(), own));
     }
 
-    /** A peer that has not seen this term may have seeded a state that this replica has lost. */
+    /**
+     * A remote region that has not seen this term may have seeded a state that this replica has
+     * lost.
+     */
     private static boolean hasSeeded(ReplicaProgress remote, String ownId, ReplicaProgress own) {
         return !own.terms().isEmpty()
                 && remote.toRemote(ownId)
@@ -295,7 +309,10 @@ public final class Membership {
         }
     }
 
-    /** Tells the peers once all have the last writes. Returns whether none is left to be told. */
+    /**
+     * Notifies the remote regions once all have the last writes. Returns whether all have been
+     * notified.
+     */
     private boolean leave(
             TableDescriptor table,
             ReplicaProgress own,
@@ -337,7 +354,10 @@ public final class Membership {
         return waiting.isEmpty();
     }
 
-    /** Until then, a peer's {@code Removed} can only be the work of an operator. */
+    /**
+     * Returns whether the handover of the last writes has yet to be recorded. Until it is, the
+     * answer {@code Removed} means that an operator has removed this replica.
+     */
     private boolean mustRecordHandover(TableDescriptor table) {
         return port.featureLevel() >= FeatureLevel.FAILBACK && !globalOf(table).hasHandedOver();
     }

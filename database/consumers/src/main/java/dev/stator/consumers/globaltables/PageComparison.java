@@ -27,13 +27,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares one page of this region's items and tombstones with the peer's, and sends what is higher
- * here. After a failure the page is read again, so its round is never newer than its items.
+ * Compares one page of this region's items and tombstones with a remote region's, and sends those
+ * whose version is higher here. After a failure the page is read again, so its round is never newer
+ * than its items.
  *
- * <p>In a verification, a difference may be a write that is under way. It is a finding only if it
- * is still there after this region's cursors have passed a mark that was set after the page was
- * read. A write of another region also waits for such a mark of each third region. Findings are
- * saved before they are healed, so that none is lost with the process.
+ * <p>In a verification, a difference may be a write in flight. It is a finding only if it remains
+ * after this region's cursors have passed a watermark that was set after the page was read. If
+ * another region made the write, the comparison also waits for such a watermark of each third
+ * region. Findings are saved before they are repaired, so that a crash loses none.
  */
 final class PageComparison {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -41,12 +42,12 @@ final class PageComparison {
     private static final long TIMEOUT_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     /**
-     * The peer may have purged an older tombstone already. It can be a round ahead, and can have
-     * stamped the same expiry earlier.
+     * The remote region may have purged an older tombstone already. It can be a round ahead, and
+     * can have stamped the same expiry earlier.
      */
     private static final int MISSED_TOMBSTONE_ROUNDS = GlobalTable.TOMBSTONE_ROUNDS / 2;
 
-    /** What the passes to one peer work with. */
+    /** The objects that all passes to one remote region share. */
     record Scope(
             LocalReplica replica,
             RemoteReplica remote,
@@ -77,10 +78,13 @@ final class PageComparison {
     private final KeyRange range;
     private final Owner owner;
 
-    /** From before the page is read. */
+    /** The round from before the page is read. */
     private final long round;
 
-    /** For each third region, its first poll after the read, and then its saves at that poll. */
+    /**
+     * For each third region: the number of its first poll after the read, and its save count at
+     * that poll.
+     */
     private final Map<String, Long> thirdPolls = new TreeMap<>();
 
     private final Map<String, Long> thirdSaves = new TreeMap<>();
@@ -144,7 +148,7 @@ final class PageComparison {
         await(() -> scope.sender().passed().number() >= watermark, () -> recheck(mismatches));
     }
 
-    /** Lists the peer's versions of the items, which are in key order, and adds what differs. */
+    /** Lists the remote versions of the items, which are in key order, and adds the mismatches. */
     private void list(
             List<VersionedItem> items, List<Mismatch> found, Consumer<List<Mismatch>> then) {
         if (items.isEmpty()) {
@@ -201,7 +205,10 @@ final class PageComparison {
                 .equals(global.region());
     }
 
-    /** Returns false for the differences that expiry and purges cause, each at its own time. */
+    /**
+     * Returns false for differences that arise because each region expires and purges items at its
+     * own time.
+     */
     private boolean isUnexpected(Mismatch mismatch) {
         Version own = mismatch.item().version();
         if (!own.isDelete()) {
@@ -230,7 +237,10 @@ final class PageComparison {
                 });
     }
 
-    /** Returns whether no third region can be sending the write. Any may have kept an item. */
+    /**
+     * Returns whether no third region can be sending the write. Any region may have kept an item
+     * from expiring.
+     */
     private boolean isCertain(Mismatch mismatch) {
         Version own = mismatch.item().version();
         return mismatch.hasEqualVersion()
@@ -246,7 +256,10 @@ final class PageComparison {
                 .isPresent();
     }
 
-    /** A mark that follows a later save than the one first seen was set after the read. */
+    /**
+     * Returns whether each third region has delivered its writes from before the read. A watermark
+     * with a higher save count than the first one polled was set after the read.
+     */
     private boolean haveThirdRegionsSent() {
         boolean all = true;
         for (Map.Entry<String, Long> poll : thirdPolls.entrySet()) {
@@ -272,7 +285,7 @@ final class PageComparison {
                         .allMatch(it -> it != null && maySend(it));
     }
 
-    /** Only one page waits for a third region that cannot reach the peer. */
+    /** Only one page waits for a third region that cannot reach the remote region. */
     private boolean maySend(RemoteReplica third) {
         return third.isReady()
                 && sentBy(third).isSeeded()

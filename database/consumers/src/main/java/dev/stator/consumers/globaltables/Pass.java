@@ -12,10 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Brings a peer every item and tombstone that is higher here. Several ranges of keys are compared
- * at once, each page by page, and one that fails leaves its turn to the others.
+ * Sends a remote region every item and tombstone whose version is higher here. Several key ranges
+ * are compared at once, each page by page. A range that fails goes to the end of the queue.
  *
- * <p>It is done when no range is left, and the cursors have passed a mark that was set after that.
+ * <p>The pass is done when no range is left, and the cursors have passed a watermark that was set
+ * after that.
  */
 final class Pass {
     private final PageComparison.Scope scope;
@@ -28,7 +29,7 @@ final class Pass {
     private final class Range implements PageComparison.Owner {
         private final RetryBackoff retries = new RetryBackoff(scope.replica().context.port);
 
-        /** The findings of a page are counted once, however often their healing fails. */
+        /** The findings of a page are counted once, however often their repair fails. */
         private final Set<PlacementKey> reported = new TreeSet<>();
 
         private KeyRange left;
@@ -105,7 +106,7 @@ final class Pass {
         isClosed = true;
     }
 
-    /** Returns the order from which another term can continue. */
+    /** Returns the state from which another term can continue. */
     LinkState.Pass checkpoint() {
         return state.withLeft(ranges.stream().map(range -> range.left).toList());
     }

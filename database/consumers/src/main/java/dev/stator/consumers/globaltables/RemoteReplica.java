@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** One peer of one table: the way to it, and what it last said of itself. */
+/**
+ * A table's replica in one remote region. This class sends calls to it, polls it, and keeps its
+ * last description.
+ */
 final class RemoteReplica {
     private static final long BUSY_POLL_MILLIS = 3_000;
 
@@ -26,7 +29,10 @@ final class RemoteReplica {
     final String region;
     final RemoteCall.Target target;
 
-    /** For each third region that a verification has awaited in vain, how far it had come here. */
+    /**
+     * For each third region for which a verification has timed out: the save count up to which its
+     * writes had reached this replica.
+     */
     final Map<String, Long> stalledSaves = new TreeMap<>();
 
     final long termId;
@@ -45,7 +51,10 @@ final class RemoteReplica {
     private boolean isPolling;
     private boolean isAdmitted;
 
-    /** Whether the peer itself has admitted this term, rather than its feature level. */
+    /**
+     * Whether a handshake has admitted this term. At lower feature levels, terms are admitted
+     * without one.
+     */
     private boolean hasHandshake;
 
     /** How often the progress had been saved when writes were last sent. */
@@ -78,7 +87,7 @@ final class RemoteReplica {
         context.remoteRegions.call(region, call, answered, failed);
     }
 
-    /** Fails unless this term is admitted. */
+    /** Sends writes. The call fails unless this term is admitted. */
     void send(
             long round,
             List<VersionedItem> items,
@@ -129,7 +138,7 @@ final class RemoteReplica {
                 : Optional.empty();
     }
 
-    /** Returns how often the peer sets a mark while it takes no writes. */
+    /** Returns the period of watermarks while the table takes no writes. */
     long idleWatermarkMillis() {
         return confirmsCalls()
                 ? context.idleWatermarkMillis(region)
@@ -137,7 +146,8 @@ final class RemoteReplica {
     }
 
     /**
-     * Returns whether the peer has taken no writes yet, since it does not exist or is being filled.
+     * Returns whether the replica has taken no writes yet, since it does not exist or is being
+     * seeded.
      */
     private boolean isCreating() {
         Predicate<GlobalTable> listsAsCreating =
@@ -153,7 +163,10 @@ final class RemoteReplica {
         return failure.isEmpty() && description.orElse(null) instanceof RemoteAnswer.Missing;
     }
 
-    /** A peer's claim counts once it has checked this term, and ended its pass for the epoch. */
+    /**
+     * Updates the arrivals. The remote region's report counts once that region has checked this
+     * term, and ended its pass for the epoch.
+     */
     private void noteArrivals(ReplicaProgress before) {
         if (!progress.continues(before)) {
             arrivals.forgetPolls();
@@ -173,7 +186,9 @@ final class RemoteReplica {
                 .ifPresent(this::acceptReport);
     }
 
-    /** Below the level of failback marks are rare, so the peer's clock is believed too. */
+    /**
+     * Below the feature level of failback, watermarks are rare, so the remote clock is trusted too.
+     */
     private void acceptReport(ToRemote report) {
         arrivals.passed(report.arrivedUpToSaves());
         long ageMillis = context.port.wallMillis() - report.arrivedUpToMillis();
@@ -185,7 +200,8 @@ final class RemoteReplica {
     }
 
     /**
-     * Asks the peer if the period has passed. Polls do not overlap, so its answers are in order.
+     * Polls the replica if the period has passed. Polls do not overlap, so its answers are in
+     * order.
      *
      * @param answered gets the progress that was known before the answer
      */
@@ -235,8 +251,9 @@ final class RemoteReplica {
     }
 
     /**
-     * A peer that has not seen this term may speak of writes that a restore has lost here. A time
-     * in the future comes from a wrong clock.
+     * Caps an untrusted arrival time at the last known one. A region that has not seen this term
+     * may report writes that a restore has lost here. A time in the future comes from a wrong
+     * clock.
      */
     private ToRemote sanitized(ToRemote report) {
         long millis = report.arrivedUpToMillis();
@@ -250,7 +267,7 @@ final class RemoteReplica {
         return report.withArrivedUpToMillis(Math.min(millis, known));
     }
 
-    /** Returns the time since the peer last seemed to be taking writes. */
+    /** Returns the time since the replica last seemed to be taking writes. */
     long idleMillis() {
         return context.millisSince(activeNanos);
     }
@@ -275,7 +292,7 @@ final class RemoteReplica {
         return failure.map(RetryBackoff::describe);
     }
 
-    /** Returns whether the peer answers, but does not share the account's tables. */
+    /** Returns whether the remote region answers, but does not share the account's tables. */
     boolean isDenied() {
         return failure.orElse(null) instanceof ApiError.AccessDenied;
     }

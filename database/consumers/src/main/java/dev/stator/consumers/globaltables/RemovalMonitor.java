@@ -15,9 +15,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Watches the tables that have lost a region, which need no lease. It ends the time for which they
- * keep versions. Until then it asks whether the removed region has removed this one too, since
- * neither would call the other otherwise.
+ * Monitors the tables from which a region was removed; this needs no lease. Such a table keeps its
+ * versions for a time, which the monitor ends. Until then it asks whether the removed region has
+ * removed this one too, since neither would call the other otherwise.
  */
 final class RemovalMonitor {
     private static final long PROBE_MILLIS = 10_000;
@@ -69,7 +69,10 @@ final class RemovalMonitor {
         }
     }
 
-    /** A region that fails is asked nothing more in this turn. */
+    /**
+     * Sends the probes one at a time. After a failure, the remaining probes of that region are
+     * skipped.
+     */
     private void probe(Deque<Probe> left) {
         Probe next = left.poll();
         isProbing = next != null;
@@ -107,7 +110,7 @@ final class RemovalMonitor {
                 });
     }
 
-    /** Releases one removal after the other. What fails is found again. */
+    /** Releases one removal after the other. A failed release is retried after the next listing. */
     private void release(List<TableDescriptor> left) {
         for (int i = 0; i < left.size(); i++) {
             TableDescriptor table = left.get(i);

@@ -70,7 +70,7 @@ public final class Replicator {
     private final Takeovers takeovers;
     private final RemovalMonitor removals;
 
-    /** All of these are by the id of this region's replica. */
+    /** These maps are keyed by the id of this region's replica. */
     private SortedMap<String, GlobalTableState> tables = new TreeMap<>();
 
     private final SortedMap<String, TableReplication> replications = new TreeMap<>();
@@ -85,12 +85,12 @@ public final class Replicator {
     private boolean isLeasing;
     private boolean isReadingRequests;
 
-    /** Null until it is told to stop. */
+    /** Null until {@link #stop} is called. */
     private @Nullable Runnable stopped;
 
     /**
      * @param remotes with {@link Peers#NONE}, it looks for tables only if some have been replicated
-     * @param incarnationId differs for each run of each process, such as a random UUID
+     * @param incarnationId differs for each incarnation of each process, such as a random UUID
      * @param memoryBytes bounds the encoded items that are being sent or compared
      */
     public Replicator(
@@ -321,7 +321,7 @@ public final class Replicator {
         return wanted;
     }
 
-    /** Makes the runs match the tables and the leases. */
+    /** Starts and closes replications, so that they match the tables and the leases. */
     private void assign() {
         replications.forEach((id, replication) -> {
             if (!tables.containsKey(id) || !leases.holds(id)) {
@@ -358,7 +358,10 @@ public final class Replicator {
         return leases.id() + "/" + ++terms;
     }
 
-    /** Also creates the hidden table, for the first global table of a cluster. */
+    /**
+     * Reads the requests for verifications. Also creates the internal table, for the first global
+     * table of a cluster.
+     */
     private void readRequests() {
         if (tables.isEmpty() || isReadingRequests) {
             return;

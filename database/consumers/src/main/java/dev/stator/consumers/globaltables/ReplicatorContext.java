@@ -58,7 +58,10 @@ final class ReplicatorContext {
         port.after(waitNanos, page);
     }
 
-    /** Marks tell an idle table's peer that it lacks nothing. Many tables set them less often. */
+    /**
+     * Returns the period of an idle table's watermarks, which show the remote region that it lacks
+     * no write. The period grows with the number of shared tables.
+     */
     long idleWatermarkMillis(String region) {
         return Math.clamp(
                 sharedTables.getOrDefault(region, 0) * IDLE_WATERMARK_MILLIS_PER_TABLE,

@@ -5,12 +5,14 @@ import dev.stator.model.error.ApiError;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The failures of one activity since its last success. */
+/**
+ * Tracks the failures of one activity since its last success, and computes its exponential backoff.
+ */
 final class RetryBackoff {
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /** Shorter failures are part of elections, splits and transactions. */
+    /** Shorter failures are not reported, since elections, splits and transactions cause them. */
     private static final long REPORTED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int CAUSE_CHARS_MAX = 400;

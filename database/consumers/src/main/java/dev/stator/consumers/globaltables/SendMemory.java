@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  * Bounds the items that have been read and not yet acknowledged, by their encoded size.
  *
  * <p>The regions have equal shares, so one that is slow holds up no other. Within a region, each
- * table's stream may take half, and all passes share one account. Whoever holds nothing may exceed
- * a share by one page, but never the total.
+ * table's stream may take half, and all passes share one quota. A region or quota that holds
+ * nothing may exceed a share by one page, but never the total.
  */
 final class SendMemory {
     /** The largest reservation: a page that is full but for one byte, and the largest item. */
@@ -47,7 +47,9 @@ final class SendMemory {
         }
     }
 
-    /** Those who wait in one account are served in order. */
+    /**
+     * The memory of one table's stream, or of a region's passes. Its requests are served in order.
+     */
     final class Quota {
         private final Region region;
         private final Deque<Request> requests = new ArrayDeque<>();

@@ -20,14 +20,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the writes of one shard to one peer. It reads on while batches are under way, and its
- * cursor passes only what the peer has acknowledged.
+ * Sends the writes of one stream shard to one remote region. It keeps reading while batches are in
+ * flight. Its cursor passes only writes that the remote region has acknowledged.
  *
  * <pre>
- * WAITING   a read without room for a record waits for one; it holds no memory
- * READING   it gets memory, and reads a page into it
- * PAUSED    after a page, so that writes gather; or after a failure, which drops all batches
- * IDLE      enough batches are under way, or the shard has ended
+ * WAITING   a long poll of zero bytes waits for the next record; it holds no memory
+ * READING   it reserves memory, and reads a page into it
+ * PAUSED    after a page, so that writes accumulate; or after a failure, which drops all batches
+ * IDLE      enough batches are in flight, or the shard has ended
  * CLOSED
  * </pre>
  */
@@ -37,7 +37,10 @@ final class ShardSender {
     private static final int PAGE_BYTES_MAX = 512 << 10;
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** A wait ends at once while the children of a shard are not yet listed. */
+    /**
+     * The pause after an empty long poll, which returns at once while a shard's children are not
+     * yet listed.
+     */
     private static final long EMPTY_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long REMOTE_DOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -53,7 +56,7 @@ final class ShardSender {
 
         void passWatermark(String shardId, StreamWatermark watermark);
 
-        /** The stream cannot give all writes. */
+        /** Reports that the stream cannot supply all writes. */
         void skip();
     }
 
@@ -103,7 +106,7 @@ final class ShardSender {
     private final RetryBackoff retries;
     private final Deque<Batch> batches = new ArrayDeque<>();
 
-    /** The oldest and the newest mark that the cursor has yet to pass. */
+    /** The oldest and the newest watermark that the cursor has yet to pass. */
     private final Deque<LogEnd> ends = new ArrayDeque<>(2);
 
     private State state = State.IDLE;
@@ -117,10 +120,10 @@ final class ShardSender {
     private long readLsn;
     private long endLsn;
 
-    /** Doubles while pages are full, and starts anew after a failure. */
+    /** Doubles while pages are full, and is reset after a failure. */
     private int pageBytes = PAGE_BYTES_MIN;
 
-    /** The room for the next read; zero to wait. */
+    /** The bytes to reserve for the next read; zero for a long poll. */
     private int nextBytes;
 
     private long pendingSinceMillis = NOTHING_PENDING;
@@ -177,8 +180,8 @@ final class ShardSender {
     }
 
     /**
-     * Takes the end that the partition's log had after a mark. It counts only if this shard was
-     * still open, since the writes before the mark may otherwise be in its children.
+     * Records the end that the partition's log had after a watermark. It counts only if this shard
+     * was still open, since the writes before the watermark may otherwise be in its children.
      *
      * @param before the position before the end was asked for
      */
@@ -202,7 +205,7 @@ final class ShardSender {
         ends.add(new LogEnd(watermark, end.lsn()));
         passWatermarks();
         if (state == State.WAITING && readLsn < end.lsn()) {
-            nextBytes = pageBytes; // Entries without a record do not end a wait.
+            nextBytes = pageBytes; // Entries without a record do not end a long poll.
             enter(State.IDLE);
             read();
         }
@@ -298,7 +301,7 @@ final class ShardSender {
             Batch batch = batches.remove();
             Invariants.check(
                     batch.fromLsn == acknowledgedLsn && (batch.isSent || batch.writes.isEmpty()),
-                    "a cursor passes only writes that the peer has acknowledged, without a gap",
+                    "a cursor passes only writes that the region has acknowledged, without a gap",
                     acknowledgedLsn,
                     batch.fromLsn);
             acknowledgedLsn = batch.toLsn;
@@ -330,7 +333,9 @@ final class ShardSender {
         }
     }
 
-    /** A write that overtook an earlier one of its key would keep that out of the peer's stream. */
+    /**
+     * A write that overtook an earlier one of its key would keep that one out of the remote stream.
+     */
     private boolean mustWait(Batch batch) {
         Set<PlacementKey> earlier = new HashSet<>();
         batches.stream()
@@ -398,7 +403,7 @@ final class ShardSender {
         }
     }
 
-    /** A batch that is under way keeps its memory until it is answered. */
+    /** A batch that is in flight keeps its memory until it is answered. */
     private void dropBatches() {
         List<Batch> unsent = batches.stream().filter(batch -> !batch.isSent).toList();
         batches.clear();

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Removes the stored state of tables that are no longer global. What fails is found again. */
+/**
+ * Removes the stored state of tables that are no longer global. A failed removal is retried after
+ * the next scan.
+ */
 final class StateCleaner {
     private static final long PERIOD_MILLIS = 60_000;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -85,7 +88,9 @@ final class StateCleaner {
                 });
     }
 
-    /** A peer that still lists the replica must learn that it has ended, and was not lost. */
+    /**
+     * A remote region that still lists the replica must learn that it has ended, and was not lost.
+     */
     private void noteEnd(String id, Runnable then) {
         if (context.port.featureLevel() < FeatureLevel.FAILBACK) {
             then.run();
@@ -113,7 +118,7 @@ final class StateCleaner {
         }
     }
 
-    /** Reads the items of a partition key page by page, and then tells whether that failed. */
+    /** Reads the items of a partition key page by page, and then reports whether that failed. */
     static void readAll(
             ConsumerTable table,
             ItemKey prefix,

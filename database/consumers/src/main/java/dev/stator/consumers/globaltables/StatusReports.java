@@ -14,7 +14,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Tells operators how a table's replication stands. */
+/** Builds the status of a table's replication for operators. */
 final class StatusReports {
     private static final int OVERDUE_ROUNDS = 3;
     private static final long SLACK_MILLIS = 6_000;
@@ -74,7 +74,7 @@ final class StatusReports {
                 arrival(link.progress()).filter(_ -> condition.state() != State.REFUSED),
                 link.remote.arrivals.upToMillis().map(Instant::ofEpochMilli),
                 link.remote.round(),
-                // A pass shows only that the peer has this region's items.
+                // A pass shows only that the remote region has this region's items.
                 link.saved().verified().filter(_ -> condition.state() != State.REFUSED),
                 link.progress().findings(),
                 remoteProgress.remotes().stream().mapToLong(ToRemote::findings).sum(),
@@ -82,7 +82,10 @@ final class StatusReports {
                 Lag.NONE);
     }
 
-    /** Two marks of the peer can pass until one is known to follow a poll. */
+    /**
+     * The normal delay includes two watermark periods: only the second watermark may be known to
+     * follow a poll.
+     */
     static InboundLinks inboundLinksOf(LocalReplica replica) {
         return new InboundLinks(
                 replica.remotes.values().stream()

@@ -19,12 +19,12 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the writes of this region to one peer, by following the table's stream.
+ * Sends the writes of this region to one remote region, by following the table's stream.
  *
- * <p>It sets {@linkplain StreamWatermark marks} to learn how far the peer has come. The cursors
- * always cover all keys, each shard passes marks by itself, and a new shard begins with the mark
- * that its parent has passed. So the earliest of their marks is exact, whatever splits and
- * rollovers happen.
+ * <p>It sets {@linkplain StreamWatermark watermarks} to learn how far the remote region has come.
+ * The cursors always cover all keys, each shard passes watermarks by itself, and a new shard begins
+ * with the watermark that its parent has passed. So the earliest of their watermarks is exact,
+ * whatever splits and rollovers happen.
  */
 final class StreamSender implements StreamFollower.Sink, ShardSender.Owner {
     private static final long BUSY_WATERMARK_MILLIS = 1_000;
@@ -44,7 +44,7 @@ final class StreamSender implements StreamFollower.Sink, ShardSender.Owner {
     /** The shard of each partition that was opened last, by its group. */
     private final Map<Long, String> lastShardsByGroup = new TreeMap<>();
 
-    /** The last mark that each cursor has passed. */
+    /** The last watermark that each cursor has passed. */
     private final SortedMap<String, StreamWatermark> passedByShard = new TreeMap<>();
 
     private StreamWatermark passed = StreamWatermark.NONE;
@@ -58,7 +58,7 @@ final class StreamSender implements StreamFollower.Sink, ShardSender.Owner {
 
     /**
      * @param saved none to begin at the latest position
-     * @param round tells the round that the writes carry
+     * @param round supplies the round that the writes carry
      * @param skipped is run, and must close the sender, if the stream cannot give all writes
      */
     StreamSender(
@@ -97,18 +97,18 @@ final class StreamSender implements StreamFollower.Sink, ShardSender.Owner {
         return isChecked;
     }
 
-    /** Returns whether writes have lately been sent or are waiting. */
+    /** Returns whether writes have recently been sent or are waiting. */
     boolean isBusy() {
         return hasSentSinceWatermark || passed.number() < last.number();
     }
 
-    /** Returns the number of a mark that will be set soon. */
+    /** Returns the number of a watermark that will be set soon. */
     long requestWatermark() {
         isWatermarkRequested = true;
         return last.number() + 1;
     }
 
-    /** Returns the last mark that all cursors had passed at the last tick. */
+    /** Returns the last watermark that all cursors had passed at the last tick. */
     StreamWatermark passed() {
         return passed;
     }
@@ -127,7 +127,8 @@ final class StreamSender implements StreamFollower.Sink, ShardSender.Owner {
     }
 
     /**
-     * @param isUrgent whether somebody waits for the progress, even if the table is idle
+     * @param isUrgent whether a verification or a change of replicas waits for the progress, even
+     *     if the table is idle
      */
     void tick(boolean isUrgent) {
         passed =
@@ -262,7 +263,7 @@ final class StreamSender implements StreamFollower.Sink, ShardSender.Owner {
         StreamWatermark before = passedByShard.getOrDefault(shardId, StreamWatermark.NONE);
         Invariants.check(
                 before.number() <= watermark.number() && watermark.number() <= last.number(),
-                "a cursor passes the marks in their order",
+                "a cursor passes the watermarks in their order",
                 before,
                 watermark);
         passedByShard.replace(shardId, watermark);

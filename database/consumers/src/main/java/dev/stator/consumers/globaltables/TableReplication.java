@@ -33,17 +33,20 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One term of a process for one global table. It polls the peers, keeps a {@link Link} to each,
- * ends rounds, and saves the progress that the peers read.
+ * Replicates one global table for one term, the time for which this process holds the table's
+ * lease. It polls the remote regions, keeps a {@link Link} to each, ends rounds, and saves the
+ * progress that they read. A round is a period in which every region compares its items with every
+ * other's, in a {@link Pass}.
  *
  * <pre>
- * CLAIMING  it takes the table's item
+ * CLAIMING  it claims the item that stores the table's progress
  * RUNNING   until the lease or one of its items is lost
- * CLOSED    it has ended when its last saves have
+ * CLOSED    it ends when its last saves have completed
  * </pre>
  *
- * <p>The epoch rises when a replica is removed, since the others got different parts of its last
- * writes, and when a peer's progress does not continue what it showed before.
+ * <p>A new epoch makes every link catch up by a pass. The epoch rises when a replica is removed,
+ * since the others got different parts of its last writes. It also rises when a remote region's
+ * progress does not continue what it reported before, as after a restore.
  */
 final class TableReplication {
     private static final int TERMS_MAX = 16;
@@ -241,7 +244,7 @@ final class TableReplication {
                     List.of(
                             ProgressStore.linkKey(replica.id, id),
                             ProgressStore.admissionKey(replica.id, id))) {
-                // If this fails, the item goes with the table.
+                // If this fails, the item is deleted with the rest of the table's state.
                 context.table.write(Write.delete(key, "", Map.of()), () -> {}, _ -> {});
             }
         }
@@ -252,7 +255,7 @@ final class TableReplication {
     }
 
     /**
-     * @param found the stored state, if it knows the peer
+     * @param found the stored state, if it has the remote replica
      */
     private void link(GlobalTable.Replica remote, Optional<ReplicaState> found) {
         ReplicaProgress remoteProgress =
@@ -341,9 +344,10 @@ final class TableReplication {
     }
 
     /**
-     * Rounds are compared exactly. A region completes each round itself, also one that has ended
-     * elsewhere, and waits until every peer has checked its history and caught it up. So one that
-     * was restored never climbs over the fence.
+     * Returns whether the round may end. Rounds are compared exactly. A region completes each round
+     * itself, also one that has ended elsewhere, and waits until every remote region has checked
+     * its history and caught it up. So a restored region cannot escape fencing by advancing its
+     * round.
      */
     private boolean mayEnd(Round current) {
         boolean isComplete = replica.roundAgeMillis() >= context.roundMillis;
@@ -376,8 +380,9 @@ final class TableReplication {
     }
 
     /**
-     * A peer's save alone is no reason to save, or two regions would never rest. Each change of its
-     * cursors is one, so that a copy of this region soon differs from it.
+     * A remote save alone causes no save here, or two regions would never become idle. Each change
+     * of the remote cursors causes one, so that a copy of this region soon differs from the
+     * original.
      */
     private void saveIfChanged() {
         ReplicaState next = currentState();

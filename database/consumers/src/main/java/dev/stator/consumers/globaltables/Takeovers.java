@@ -19,17 +19,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Moves a table away from a process that alone cannot reach a peer. The holder offers its lease,
- * and goes on working. Another process claims the lease only if it keeps reaching more of the
- * table's peers than the holder does, so a peer that is down for all moves nothing.
+ * Moves a table away from a process that alone cannot reach a remote region. The holder offers its
+ * lease, and goes on working. Another process claims the lease only if it keeps reaching more of
+ * the table's regions than the holder does, so a remote region that is down for all moves nothing.
  *
  * <p>It probes one offered table at a time.
  */
 final class Takeovers {
-    /** For so long the holder's polls of a peer must fail before it offers its lease. */
+    /** How long the holder's polls of a remote region must fail before it offers its lease. */
     static final long OFFER_MILLIS = 20_000;
 
-    /** Gives the holder the time to notice a peer that has returned. */
+    /** Gives the holder the time to notice a region that has returned. */
     private static final long CONFIRM_MILLIS = 5_000;
 
     private static final long PAUSE_MILLIS = 2_000;
@@ -37,7 +37,10 @@ final class Takeovers {
     private final ReplicatorContext context;
     private final Leases leases;
 
-    /** By the id of this region's replica, since when each probe has reached more peers. */
+    /**
+     * Since when all probes have reached more regions than the holder, by the id of this region's
+     * replica.
+     */
     private final Map<String, Long> betterSinceNanos = new TreeMap<>();
 
     private final Set<String> confirmed = new TreeSet<>();

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks one peer whether this term may send it writes. It asks again after writes, so the peer knows
- * the history that they came from even if it cannot call this region.
+ * Asks one remote region whether this term may send it writes. The handshake is repeated after
+ * writes, so the remote region knows the history that they came from even if it cannot call this
+ * region.
  */
 final class TermHandshake {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -73,7 +74,10 @@ final class TermHandshake {
                 this::failed);
     }
 
-    /** A region that has lost a replica has no trace of it. */
+    /**
+     * Notifies a region that it has lost its replica, since it has no record of that replica
+     * itself.
+     */
     private void reportIfMissing() {
         ReplicatorContext context = replica.context;
         boolean isLost =

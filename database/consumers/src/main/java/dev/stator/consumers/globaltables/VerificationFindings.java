@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The differences that verifications have found in one peer. They never hold an item's values. */
+/**
+ * The differences that verifications have found in one remote region. They never hold an item's
+ * values.
+ */
 final class VerificationFindings {
     static final int KEPT_MAX = 10;
     private static final int KEY_CHARS_MAX = 128;
@@ -23,7 +26,7 @@ final class VerificationFindings {
     private long count;
     private long savedCount;
 
-    /** What this region has of a key, and what the peer has instead. */
+    /** The local version of a key, and the remote version that differs from it. */
     record Difference(KeyVersion local, Optional<KeyVersion> remote) {}
 
     VerificationFindings(LocalReplica replica, String region, List<Finding> latest, long count) {
@@ -50,7 +53,7 @@ final class VerificationFindings {
         return savedCount >= upToCount;
     }
 
-    /** Counts those of one page, and logs and keeps the first few. */
+    /** Counts the differences of one page, and logs and keeps the first few. */
     void add(List<Difference> differences) {
         count += differences.size();
         Instant now = Instant.ofEpochMilli(replica.context.port.wallMillis());

@@ -13,7 +13,8 @@ import java.util.List;
  *
  * @param lsns one {@linkplain StreamPositions position} for each part into which the sink divides
  *     the shard's keys. All records of a part up to its position are done
- * @param endLsn what {@link #END} stands for among these, or END. The follower sets it
+ * @param endLsn the LSN that {@link #END} stands for in {@code lsns}, or END if it is unknown or
+ *     unused. The follower sets it
  */
 public record Cursor(String shardId, List<Long> lsns, long endLsn) {
     /** The position after the last record of a closed shard. */

@@ -170,7 +170,7 @@ public final class FencedCheckpoint {
         lastNumber++;
     }
 
-    /** It is sent again at most once for each earlier save whose outcome is unknown. */
+    /** Sends the save. It is resent at most once for each earlier save whose outcome is unknown. */
     private void sendSave(
             String nextHolder,
             Map<String, AttributeValue> attributes,

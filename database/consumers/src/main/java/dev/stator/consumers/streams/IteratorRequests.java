@@ -27,7 +27,10 @@ final class IteratorRequests {
         this.source = source;
     }
 
-    /** AT_TIMESTAMP stands for the earliest time. Unlike TRIM_HORIZON, it reads no record. */
+    /**
+     * Gets an iterator. AT_TIMESTAMP asks for the earliest time; unlike TRIM_HORIZON, it reads no
+     * record.
+     */
     void get(
             String shardId,
             ShardIteratorType type,

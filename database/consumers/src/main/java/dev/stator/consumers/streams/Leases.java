@@ -22,24 +22,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases by which one process at a time invokes a function. A replicator takes them for tables.
+ * The leases that let one process at a time invoke a function. A replicator uses them for tables.
+ * They are items of the internal table, which each process reads and updates in periodic rounds.
  *
  * <pre>
  * partition key   sort key        holds
  * leases          function/NAME   holder, a token that each claim renews, and whether the holder
  *                                 knows the function
- * leases          process/ID      beat, which its process raises in each round
+ * leases          process/ID      beat, the heartbeat that its process raises in each round
  * </pre>
  *
- * A lease is valid while its holder's item exists. Whoever has seen the same beat for {@link
- * #EXPIRY_NANOS} deletes that item, and an id is never used again. The holder invokes only within
- * {@link #VALID_NANOS} of sending a beat that was stored. No wall clock is involved.
+ * A lease is valid while its holder's item exists. Any process that has seen the same heartbeat for
+ * {@link #EXPIRY_NANOS} deletes that item, and an id is never used again. The holder invokes only
+ * within {@link #VALID_NANOS} of sending a heartbeat that was stored. No wall clock is involved.
  *
- * <p>A process that does not know a function takes its lease if nobody else does, to report that
- * and to delete mappings. It invokes nothing, so a process that knows the function takes the lease
- * from it at once.
+ * <p>A process that does not know a function takes its lease if no other does, to report that and
+ * to delete mappings. It invokes nothing, so a process that knows the function takes the lease from
+ * it at once.
  *
- * <p>A holder can {@linkplain #transfer pass} a lease on by writing another process into it. That
+ * <p>A holder can {@linkplain #transfer transfer} a lease by writing another process into it. That
  * one claims it, or frees it if it does not know the function. No third process takes it meanwhile.
  */
 public final class Leases {
@@ -49,7 +50,7 @@ public final class Leases {
     /** How long a free lease is left to the processes that know its function. */
     private static final long PRECEDENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A process whose beat has stood still for so long is passed no lease. */
+    /** No lease is transferred to a process whose heartbeat has not changed for this long. */
     private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int WRITES_PER_ROUND_MAX = 256;
@@ -66,7 +67,7 @@ public final class Leases {
     private final String partition;
     private final Map<String, Lease> held = new TreeMap<>();
 
-    /** The processes that the next round passes leases to, by function. */
+    /** The processes that the next round transfers leases to, by function. */
     private final Map<String, String> successors = new TreeMap<>();
 
     private Map<String, Lease> leases = new TreeMap<>();
@@ -76,7 +77,7 @@ public final class Leases {
     /** Empty while this process has no item. */
     private String id = "";
 
-    /** Makes ids, beats and tokens unique. */
+    /** Makes ids, heartbeats and tokens unique. */
     private long sequence;
 
     private long validUntilNanos;
@@ -113,7 +114,10 @@ public final class Leases {
         return isTaken(leases.get(function));
     }
 
-    /** Returns whether another process holds the lease, but would give way to one that knows. */
+    /**
+     * Returns whether another process holds the lease, but would yield it to one that knows the
+     * function.
+     */
     public boolean isOffered(String function) {
         Lease lease = leases.get(function);
         return lease != null && isTaken(lease) && !lease.knowsFunction();
@@ -124,7 +128,7 @@ public final class Leases {
         return lease != null && lease.knowsFunction() && validUntilNanos - port.nowNanos() > 0;
     }
 
-    /** Returns the other processes that send beats, in a ring that starts after this one. */
+    /** Returns the other processes that send heartbeats, in a ring that starts after this one. */
     public List<String> otherProcesses() {
         return processes.entrySet().stream()
                 .filter(each -> port.nowNanos() - each.getValue().sinceNanos() < UNRESPONSIVE_NANOS)
@@ -147,7 +151,7 @@ public final class Leases {
         return (int) leases.values().stream().filter(it -> it.holder().equals(process)).count();
     }
 
-    /** Stops holding a lease, which the next round passes on. No call of the function may run. */
+    /** Stops holding a lease, which the next round transfers. No call of the function may run. */
     public void transfer(String function, String successor) {
         if (held.remove(function) != null) {
             successors.put(function, successor);
@@ -155,10 +159,11 @@ public final class Leases {
     }
 
     /**
-     * Sends a beat, reads all leases, and claims and releases some. Rounds must not overlap.
+     * Runs a round: sends a heartbeat, reads all leases, and claims and releases some. Rounds must
+     * not overlap.
      *
-     * @param wanted tells, whenever it is asked, the functions whose leases are needed, and whether
-     *     this process knows them
+     * @param wanted supplies the current functions whose leases are needed, and whether this
+     *     process knows them
      */
     public void refresh(Supplier<Map<String, Boolean>> wanted, Runnable done) {
         if (id.isEmpty() && wanted.get().isEmpty()) {
@@ -167,7 +172,7 @@ public final class Leases {
         }
         Consumer<ApiError> failed =
                 _ -> {
-                    processes.clear(); // The others may be unable to send their beats too.
+                    processes.clear(); // The others may be unable to send their heartbeats too.
                     done.run();
                 };
         Consumer<List<Item>> found = items -> reconcile(items, wanted, done);
@@ -321,7 +326,7 @@ public final class Leases {
                         ":before", value(before == null ? "" : before.token())));
     }
 
-    /** Also removes what gone processes have left. */
+    /** Deletes the leases that are no longer wanted, including those of expired processes. */
     private void release(Map<String, Boolean> wanted, Runnable done) {
         held.keySet().retainAll(wanted.keySet());
         leases.forEach((function, lease) -> {
@@ -339,7 +344,7 @@ public final class Leases {
         });
     }
 
-    /** The next round sees what has come of a write that fails. */
+    /** A failure is ignored, since the next round reads the outcome. */
     private void write(Write write, Runnable succeeded, Runnable done) {
         writes++;
         table.write(

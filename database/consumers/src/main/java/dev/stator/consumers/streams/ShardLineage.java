@@ -14,8 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The shards that DescribeStream lists. Cursors stand for all that has been consumed: a shard has
- * one from the end of its parent until its children have theirs, so its ancestors are done.
+ * The shards that DescribeStream lists, with their parents. The cursors alone show what has been
+ * consumed: a shard has a cursor from the end of its parent until its children have theirs, so its
+ * ancestors are done.
  */
 final class ShardLineage {
     private final SortedMap<String, Shard> shards = new TreeMap<>();
@@ -64,8 +65,8 @@ final class ShardLineage {
     }
 
     /**
-     * Returns the starts of the unread shards whose parent is done. If that is not listed, any
-     * shard that is not listed may be an ancestor.
+     * Returns the starts of the unread shards whose parent is done. If the parent is not listed,
+     * any shard that is not listed may be an ancestor.
      */
     List<Cursor> next(Map<String, Cursor> cursors) {
         Set<String> done = ancestorsOf(cursors.keySet());

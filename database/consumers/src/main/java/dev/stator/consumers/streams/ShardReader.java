@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Reads one shard at any position, and never skips a record silently. It makes a fresh iterator for
- * each read, so none expires. Reads may overlap.
+ * Reads one shard at any position, and never skips a record silently. It builds a fresh iterator
+ * for each read, so none expires. Reads may overlap.
  */
 public final class ShardReader {
     private static final int WAIT_MILLIS = 3_000;
@@ -34,13 +34,14 @@ public final class ShardReader {
     /** No record lies above this position. Pages end here, since an iterator may go further. */
     private long endLsn;
 
-    /** The latest iterator, which the next ones are made from; empty before the first read. */
+    /** The latest iterator, which the next ones are built from; empty before the first read. */
     private String iterator = "";
 
     /**
      * @param toLsn the page has all records up to this position, or {@link Cursor#END}
      * @param trimmed how many records were lost instead; entries without a record count too
-     * @param withheldBytes the size of the next record if the read had no room for it, or zero
+     * @param withheldBytes the size of the next record if it exceeded the read's byte limit, or
+     *     zero
      * @param changes in place of records, from {@link #readWrites}
      */
     public record Page(

@@ -100,7 +100,7 @@ public final class StreamFollower {
         return isStarting ? List.of() : List.copyOf(cursors.values());
     }
 
-    /** Takes the sink's progress in an open shard, also after {@link #close}. */
+    /** Records the sink's progress in an open shard, also after {@link #close}. */
     public void advance(Cursor cursor) {
         ShardReader reader = readers.get(cursor.shardId());
         if (reader != null) {
@@ -117,7 +117,10 @@ public final class StreamFollower {
         return unreadEntries;
     }
 
-    /** A sink that is behind calls this now and then, so that shards do not expire unseen. */
+    /**
+     * Lists the shards. A sink that is behind calls this periodically, so that shards do not expire
+     * unseen.
+     */
     public void list() {
         listsAgain = isListing;
         if (!isListing && !isClosed) {
@@ -173,7 +176,10 @@ public final class StreamFollower {
         }
     }
 
-    /** Passes over the shards that have no record left, one generation in each round. */
+    /**
+     * Finds the starting positions. It skips the shards that have no record left, one generation at
+     * a time.
+     */
     private void findStarts(ShardLineage lineage, boolean isDisabled) {
         cursors.keySet().removeIf(id -> !lineage.has(id));
         List<Cursor> starts = startsAtLatest ? lineage.leaves() : lineage.next(cursors);
@@ -297,7 +303,10 @@ public final class StreamFollower {
         }
     }
 
-    /** A shard is listed again with a rest, after its children, if a wrong clock has hidden it. */
+    /**
+     * Drops an ancestor's cursor, and reports its unread records as lost. It can have some if a
+     * wrong clock hid it from the list until its children were opened.
+     */
     private void retireAncestor(String ancestor, ShardLineage lineage) {
         Cursor cursor = cursors.remove(ancestor);
         if (cursor != null && !cursor.isAtEnd()) {

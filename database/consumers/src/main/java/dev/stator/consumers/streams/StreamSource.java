@@ -5,7 +5,10 @@ import dev.stator.model.error.ApiError;
 import dev.stator.router.operations.ApiRequest;
 import java.util.function.Consumer;
 
-/** A stream, and the way to it. Each outcome comes once, later and by the caller's owner thread. */
+/**
+ * The port through which one stream is read. Each callback runs once, later, on the caller's owner
+ * thread.
+ */
 public interface StreamSource {
     String streamArn();
 

@@ -6,9 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How far a lane has come with a batch that fails. The next holder of the mapping continues here.
+ * The state of a queue's retries of a failing batch. The next holder of the mapping continues from
+ * it.
  *
- * @param queueIndex its index among the shard's {@code queueCount}
+ * @param queueCount how many queues the shard has
  * @param attempts how often the first batch has failed
  * @param endLsns the ends of the batches that have failed, the lowest first
  */

@@ -5,11 +5,11 @@ import java.util.SequencedSet;
 import java.util.function.IntSupplier;
 
 /**
- * Lets a bounded number of calls run at once. Those who wait get one call each, in turn. One call
- * may always run, and more while they hold less than twice the memory that is free.
+ * Limits the number of concurrent calls. Waiting callers get one permit each, round-robin. Memory
+ * never blocks the first call; more may start while the calls hold less than twice the free memory.
  */
 final class CallLimiter {
-    /** What a batch may need in its call even if no memory is free. */
+    /** A call may hold this much for its batch even if no memory is free. */
     private static final long BATCH_BYTES_MIN = 32 << 10;
 
     /** The memory for the calls of all functions. */
@@ -67,7 +67,7 @@ final class CallLimiter {
         return Math.max(BATCH_BYTES_MIN, memory.freeBytes() / 3 * 2);
     }
 
-    /** Calls the taker, at once or later, until it has nothing to start. */
+    /** Gives the caller permits, at once or later, until it has nothing to start. */
     void await(Caller caller) {
         waiting.add(caller);
         grant();
@@ -77,7 +77,7 @@ final class CallLimiter {
         waiting.remove(caller);
     }
 
-    /** To be called when the limit may have risen. */
+    /** Gives permits to waiting callers. It must be called when the limit may have risen. */
     void grant() {
         if (isGranting) {
             return;

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * What all mappings of a process share.
  *
  * @param node the name of this process's node; empty if the process is the whole cluster
- * @param buckets the turns of all mappings at their failure buckets
+ * @param buckets limits the concurrent writes of all mappings to their failure buckets
  */
 record ConsumerContext(
         Optional<String> node,
@@ -36,7 +36,9 @@ record ConsumerContext(
                 .orElse(0);
     }
 
-    /** Returns words for a result, to follow what this process has tried. */
+    /**
+     * Returns the words that name this node in a mapping's last result; empty if it has no name.
+     */
     String fromHere() {
         return node.map(name -> " from node " + name).orElse("");
     }

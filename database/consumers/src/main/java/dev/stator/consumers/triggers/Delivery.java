@@ -28,17 +28,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Delivers a stream by one revision of a mapping. A mapping that is disabled, or whose function is
- * not known here, still follows each shard up to its next record. So it tells that record's age,
- * and the end of the retention loses nothing of an idle shard.
+ * Delivers a stream to a function, for one revision of an event source mapping.
+ *
+ * <p>A {@link StreamFollower} opens the shards. A {@link ShardDelivery} reads each of them, and
+ * divides its records by key among {@linkplain DeliveryQueue queues}, which send the batches. This
+ * class holds what they share: memory, permits for calls, totals and current problems.
+ *
+ * <p>A mapping that is disabled, or whose function is not known here, still follows each shard up
+ * to its next record. So it reports that record's age, and the end of the retention loses nothing
+ * of an idle shard.
  */
 final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     private static final String PROBLEM = "PROBLEM: ";
 
-    /** So many ticks must find it without memory before its last result tells of it. */
+    /** The last result reports a lack of memory after this many consecutive ticks. */
     private static final int STARVED_TICKS_MIN = 3;
 
-    /** More shards get one lane each, so that all cursors fit into the mapping's item. */
+    /**
+     * Shards beyond this number get one queue each, so that all cursors fit into the mapping's
+     * item.
+     */
     private static final int DIVIDED_SHARDS_MAX = 1_000;
 
     /**
@@ -60,7 +69,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     /** The open shard of each partition, by its group. */
     private final Map<Long, String> shardsByGroup = new TreeMap<>();
 
-    /** What the last delivery has left to the shards that are not open yet. */
+    /** The previous delivery's retries, for the shards that are not open yet. */
     private final List<BatchRetry> inherited;
 
     private final Set<String> divided = new TreeSet<>();
@@ -73,7 +82,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     /** The shards that wait for memory, in the order in which they get it. */
     private final SequencedSet<ShardDelivery> starved = new LinkedHashSet<>();
 
-    /** What currently holds up a lane, a shard or the follower. */
+    /** What currently holds up a queue, a shard or the follower. */
     private final SequencedMap<Object, String> problems = new LinkedHashMap<>();
 
     private final Runnable changed;
@@ -81,7 +90,9 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     private long listedNanos;
     private int starvedTicks;
 
-    /** Whether it has waited for a call or a turn at the last tick, and no call has ended since. */
+    /**
+     * Whether it has waited for a call or a permit at the last tick, and no call has ended since.
+     */
     private boolean wasWaiting;
 
     private boolean isStalled;
@@ -90,7 +101,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     private boolean isClosed;
     private boolean hasEnded;
 
-    /** The lanes that wait for a turn. Together they are one taker. */
+    /** The queues that wait for a permit. The limiter treats them as one caller. */
     private static final class ReadyQueues implements CallLimiter.Caller {
         private final SequencedSet<DeliveryQueue> queues = new LinkedHashSet<>();
         private final CallLimiter limiter;
@@ -246,7 +257,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         return problems.isEmpty() ? totals.outcome : PROBLEM + problems.lastEntry().getValue();
     }
 
-    /** Tells of a stalled call that holds this mapping up. */
+    /** Describes a stalled call that holds this mapping up. */
     private Optional<String> stall() {
         long nowNanos = port().nowNanos();
         if (!function.hasStalledCall(nowNanos)) {
@@ -372,7 +383,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         unlistedSinceMillis = Math.min(unlistedSinceMillis, port().wallMillis());
     }
 
-    // ---- For shards and lanes
+    // ---- For shards and queues
 
     ConsumerPort port() {
         return context.port();
@@ -425,7 +436,8 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
     /**
      * Reserves memory for a page.
      *
-     * @return for how many records; zero if the shard must wait, and is told to read later
+     * @return the number of records that fit; zero if the shard must wait, and is called to read
+     *     later
      */
     int reserve(ShardDelivery shard, int records, long recordBytes) {
         if (starved.isEmpty() || starved.getFirst().equals(shard)) {
@@ -447,12 +459,14 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         }
     }
 
-    /** Batches do not wait for their window then. */
+    /**
+     * Returns whether memory is short, in which case batches do not wait for their batching window.
+     */
     boolean isShortOfMemory() {
         return !starved.isEmpty() || memory.blocksOthers();
     }
 
-    /** Lanes that cannot send hold no records then. */
+    /** Returns whether queues that cannot send must drop their records. */
     boolean mustYieldMemory() {
         return memory.mustYieldMemory(isStalled);
     }
@@ -470,7 +484,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         advanceAll();
     }
 
-    /** Passes on what it has released. */
+    /** Offers released memory to this mapping's waiting shards, and then to other mappings. */
     void released() {
         memoryReleased();
         memory.serveWaiting();
@@ -496,7 +510,7 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         return (givesUp ? forBucket : forFunction).limiter.batchBytesMax();
     }
 
-    /** Counts a call until the returned task is run, which also ends its turn. */
+    /** Counts a call until the returned task is run, which also releases its permit. */
     Runnable beginCall(boolean givesUp, long batchBytes, Runnable releasePermit) {
         CallLimiter limiter = (givesUp ? forBucket : forFunction).limiter;
         long bytes = batchBytes + context.functions().callBytes(mapping);
@@ -539,7 +553,9 @@ final class Delivery implements StreamFollower.Sink, DeliveryMemory.Owner {
         upload.abort = context.functions().invoke(mapping, records, upload::sent, ended);
     }
 
-    /** Gives a batch up once the bucket has it. The outcome is the cause of a failure. */
+    /**
+     * Gives a batch up once the bucket has it. The callback gets the cause of a failure, if any.
+     */
     void giveUp(FailedBatch batch, Consumer<Optional<String>> then) {
         long startNanos = port().nowNanos();
         Consumer<Optional<String>> stored =

@@ -14,21 +14,26 @@ import java.util.concurrent.TimeUnit;
  * share. Beyond it, a mapping takes from a pool no more than it leaves free (Choudhury and Hahne,
  * "Dynamic Queue Length Thresholds for Shared-Memory Packet Switches", 1998).
  *
- * <p>A mapping without room for one record waits in line, and the others give way: they drop the
- * records that they cannot send, and cut off the calls that do not take their events in time. The
- * line is a multilevel feedback queue: a mapping that needs less time comes first, and those that
- * need much use a smaller pool, so that they delay only each other.
+ * <p>A mapping that cannot get memory for one record waits, and the others yield memory: they drop
+ * the records that they cannot send, and abort the calls that do not send their events within the
+ * send timeout. The waiting mappings form a multilevel feedback queue: a mapping that needs less
+ * time comes first, and those that need much use a smaller pool, so that they delay only each
+ * other.
  */
 final class DeliveryMemory {
     /**
-     * The time for taking an event that a mapping with prompt answers gets. Functions that stall
-     * together hold up the line for this long, once for each time that their records fill the pool.
+     * The send timeout of a mapping whose function answers quickly. Functions that stall together
+     * delay the waiting mappings for this long, once for each time that their records fill the
+     * pool.
      */
     private static final long SEND_TIMEOUT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long SEND_TIMEOUT_NANOS_MAX = SEND_TIMEOUT_NANOS_MIN << 9;
 
-    /** From here on it uses the smaller pool. One cut after prompt answers may be bad luck. */
+    /**
+     * From this send timeout on, a mapping uses the smaller pool. One abort after quick answers may
+     * be chance, and does not reach it.
+     */
     private static final long SLOW_NANOS = SEND_TIMEOUT_NANOS_MIN << 2;
 
     private static final long RECLAIM_NANOS = SEND_TIMEOUT_NANOS_MIN / 4;
@@ -36,14 +41,17 @@ final class DeliveryMemory {
     /** Keeps the equal shares small while more mappings may come. */
     private static final int SHARES_MIN = 8;
 
-    /** A record up to this size comes with the answer to a read that has waited for it. */
+    /** A long poll returns a record up to this size directly. */
     private static final int LONG_POLL_BYTES = 4 << 10;
 
     interface Owner {
-        /** Repeats the reservations that were refused. */
+        /** Retries the reservations that were refused. */
         void memoryReleased();
 
-        /** Drops what it cannot send, and cuts off the calls that have been sending for so long. */
+        /**
+         * Drops the records that cannot be sent, and aborts the calls that have been sending for
+         * this long.
+         */
         void yieldMemory(long sendTimeoutNanos);
     }
 
@@ -121,23 +129,23 @@ final class DeliveryMemory {
         private Pool pool = fast;
         private long ownBytes;
 
-        /** The part of them that is from the pool. */
+        /** The part of {@link #ownBytes} that comes from the pool. */
         private long pooledBytes;
 
         /**
-         * How long its calls may take for their events while another mapping waits. It starts
-         * behind those that have had answers.
+         * How long its calls may take to send their events while another mapping waits. A new
+         * mapping ranks behind those that have had quick answers.
          */
         private long sendTimeoutNanos = 2 * SEND_TIMEOUT_NANOS_MIN;
 
-        /** Its place in the line; zero if it does not wait. */
+        /** Its order of arrival among the waiting mappings; zero if it does not wait. */
         private long waitOrder;
 
         Share(Owner owner) {
             this.owner = owner;
         }
 
-        /** Takes room for a page, and returns for how many records. */
+        /** Reserves memory for a page, and returns the number of records that fit. */
         int reserve(int records, long recordBytes) {
             boolean isNext = pool.waiting.isEmpty() || pool.waiting.first().equals(this);
             // Small remainders are left alone, or the pages of many shards would shrink for good.
@@ -172,7 +180,10 @@ final class DeliveryMemory {
             return fits;
         }
 
-        /** Also adapts to a changed equal share. It changes its pool when it has nothing of it. */
+        /**
+         * Releases memory, and adapts to a changed equal share. A mapping changes pools only while
+         * it holds no pooled memory.
+         */
         void release(long bytes) {
             ownBytes -= bytes;
             heldBytes -= bytes;
@@ -188,8 +199,8 @@ final class DeliveryMemory {
         }
 
         /**
-         * Only an answer shortens the patience. That an event was sent proves nothing, since a
-         * small one fits into the buffers of a connection that nobody reads.
+         * Only an answer shortens the send timeout. That an event was sent proves nothing, since a
+         * small one fits into the buffers of a connection that the function does not read.
          */
         void noteAnswered(long sendNanos) {
             while (sendTimeoutNanos > SEND_TIMEOUT_NANOS_MIN && sendNanos < sendTimeoutNanos / 2) {
@@ -198,7 +209,8 @@ final class DeliveryMemory {
         }
 
         /**
-         * A cut before its own time does not count, or it would stay behind its equals for ever.
+         * Doubles the send timeout. An abort before the mapping's own timeout does not count, or
+         * the mapping would rank behind equally fast ones forever.
          */
         void noteAborted(long sendNanos) {
             if (sendNanos >= sendTimeoutNanos && sendTimeoutNanos < SEND_TIMEOUT_NANOS_MAX) {
@@ -216,7 +228,7 @@ final class DeliveryMemory {
             }
         }
 
-        /** Returns the bytes that a waiting read may bring; zero while too many others wait. */
+        /** Reserves the bytes that a long poll may return; zero while too many others are open. */
         int reserveLongPoll() {
             int bytes = freeLongPollBytes < LONG_POLL_BYTES ? 0 : LONG_POLL_BYTES;
             freeLongPollBytes -= bytes;
@@ -242,7 +254,7 @@ final class DeliveryMemory {
             }
         }
 
-        /** Mappings whose functions stall give way before anyone has to wait. */
+        /** Mappings whose functions stall yield memory before any other has to wait. */
         boolean mustYieldMemory(boolean isStalled) {
             return !pool.waiting.isEmpty() || (isStalled && pool.takenBytes > pool.totalBytes / 4);
         }

@@ -21,16 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the records of some keys of a shard, one batch after the other. A shard has as many
- * lanes as the mapping's ParallelizationFactor.
+ * queues as the mapping's ParallelizationFactor.
  *
  * <pre>
- * FILLING  it queues records until the batch is full or its window is over
- * READY    it waits for a turn at the function, or at the bucket if the batch is to be given up
- * CALLING  the batch is under way, and the queue fills again
+ * FILLING  it queues records until the batch is full or its batching window is over
+ * READY    it waits for a permit to call the function, or the bucket if it gives the batch up
+ * CALLING  the batch is in flight, and the queue fills again
  * PARKED   it is READY or CALLING, but others need the memory. It holds no record, and reads again
- *          when its turn has come or its call has ended
+ *          when it gets a permit or its call has ended
  * PAUSED   after a failure. It holds no record, and reads the batch again afterwards
  * </pre>
+ *
+ * <p>Queued records can be dropped at any time, since they can be read from the stream again.
+ * {@link #doneLsn} never goes back, and never passes a record that must be read again.
  */
 final class DeliveryQueue {
     /** Lambda's 6 MB, less the event's own braces. */
@@ -46,13 +49,16 @@ final class DeliveryQueue {
     /** How long a batch waits beyond its window for records that the shard already has. */
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** How often a mapping that does not deliver looks whether its next record is still there. */
+    /** How often a mapping that does not deliver checks whether its next record is still there. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** How long a lane keeps its turn while it reads again. It ends within the function's lease. */
+    /**
+     * How long a parked queue keeps its permit while it reads again. This time ends within the
+     * function's lease.
+     */
     private static final long PERMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A record's sequence number, and the same as an identifier in the function's answer. */
+    /** The memory for a record's sequence number, and for its copy in the function's answer. */
     private static final int IDENTIFIER_BYTES = 256;
 
     private record Permit(boolean givesUp, Runnable ended, long sinceNanos) {}
@@ -69,7 +75,7 @@ final class DeliveryQueue {
     private final Deque<Queued> queue = new ArrayDeque<>();
     private long queuedBytes;
 
-    /** Of the batch that is under way. The numbers are only kept for partial failures. */
+    /** The LSNs of the batch in flight. Its sequence numbers are kept only for partial failures. */
     private long[] batchLsns = {};
 
     private List<String> batchNumbers = List.of();
@@ -77,7 +83,7 @@ final class DeliveryQueue {
     private @Nullable Permit keptPermit;
     private boolean isParked;
 
-    /** The lane's records up to here are done, under way or queued. */
+    /** The queue's records up to this LSN are done, in flight or queued. */
     private long readLsn;
 
     /** The position and time of a record that was seen, but is not held. */
@@ -85,7 +91,7 @@ final class DeliveryQueue {
 
     private long droppedSeconds;
 
-    /** The lowest record that was let go undelivered and has not been read again, or END. */
+    /** The lowest record that was dropped undelivered and has not been read again, or END. */
     private long rereadLsn = Cursor.END;
 
     /** How many records of the running batch have been counted as delivered or given up. */
@@ -96,7 +102,7 @@ final class DeliveryQueue {
     /** The ends of the batches that have failed, the lowest first. A retry stops at the first. */
     private final Deque<Long> retryEnds = new ArrayDeque<>();
 
-    /** How often the first of these batches has failed, and how often the lane has paused. */
+    /** How often the first of these batches has failed, and how often the queue has paused. */
     private int attempts;
 
     private int pauses;
@@ -141,10 +147,13 @@ final class DeliveryQueue {
         return !isCalling() && queue.isEmpty() && rereadLsn == Cursor.END;
     }
 
-    /** To be called before the shard's cursor takes this lane's position. */
+    /**
+     * Checks the invariants. It must be called before the shard's cursor takes this queue's
+     * position.
+     */
     void checkProgress() {
         long doneLsn = doneLsn();
-        Invariants.check(doneLsn >= checkedLsn, "a lane never goes back", checkedLsn, doneLsn);
+        Invariants.check(doneLsn >= checkedLsn, "a queue never goes back", checkedLsn, doneLsn);
         Invariants.check(
                 rereadLsn == Cursor.END || doneLsn < rereadLsn,
                 "a cursor passes no record that is to be read again",
@@ -154,7 +163,8 @@ final class DeliveryQueue {
     }
 
     /**
-     * Returns what the next holder must know so that no retries, bisection or window start anew.
+     * Returns what the next holder must know so that no retries, bisection or batching window start
+     * again.
      */
     Optional<BatchRetry> retryAs(int queueCount, int index) {
         return retryEnds.isEmpty()
@@ -180,7 +190,7 @@ final class DeliveryQueue {
         return takesPage(readLsn) && queue.size() < targetRecords();
     }
 
-    /** A lane that passes over a page falls behind the others, and reads the page later. */
+    /** A queue that skips a page falls behind the others, and reads the page later. */
     boolean takesPage(long afterLsn) {
         return !isPaused
                 && !isParked
@@ -250,7 +260,7 @@ final class DeliveryQueue {
         droppedSeconds = createdAtSeconds;
     }
 
-    /** Its records then get time to gather again, but no second window. */
+    /** Resumes reading. Records get time to accumulate again, but no second batching window. */
     private void unpark() {
         if (isParked) {
             isParked = false;
@@ -274,7 +284,7 @@ final class DeliveryQueue {
         }
     }
 
-    /** Asks for a turn if a batch is ready. */
+    /** Asks for a permit if a batch is ready. */
     void advance() {
         endRetries();
         if (!queue.isEmpty() && !delivery.isDelivering()) {
@@ -340,9 +350,9 @@ final class DeliveryQueue {
     }
 
     /**
-     * Uses a turn, unless things have changed while the lane waited for it.
+     * Uses a permit, unless the queue's state has changed while it waited.
      *
-     * @param givesUp whether it is a turn at the bucket
+     * @param givesUp whether the permit is for the failure bucket
      */
     boolean start(boolean givesUp, Runnable ended) {
         if (isParked && !isCalling() && keptPermit == null) {

@@ -7,7 +7,7 @@ import dev.stator.router.consumertable.MappingProgress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What has become of a mapping's records. It is saved together with the cursors. */
+/** Counts the outcomes of a mapping's records. The counts are saved together with the cursors. */
 final class DeliveryTotals {
     private static final long TRIM_ALARM_MILLIS = TimeUnit.HOURS.toMillis(24);
     private static final long DISCARD_ALARM_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -17,7 +17,7 @@ final class DeliveryTotals {
     long invocations;
     long errors;
 
-    /** What came of the last invocation, as the API's LastProcessingResult. */
+    /** The outcome of the last invocation, as the API's LastProcessingResult. */
     String outcome = MappingProgress.NONE.lastResult();
 
     /** How many entries of a disabled stream are lost if it expires now. */

@@ -57,7 +57,10 @@ final class FilterBudget {
             }
         }
 
-        /** Returns zero if a record may be filtered now, and else books a later try. */
+        /**
+         * Returns zero if a record may be filtered now. Otherwise reserves a time for a retry, and
+         * returns the pause until then.
+         */
         long nextPauseNanos() {
             long nowNanos = port.nowNanos();
             if (account.paidAtNanos - nowNanos <= debtNanosMax) {

@@ -10,13 +10,15 @@ import java.util.function.Consumer;
 
 /**
  * The functions, buckets and queues that the operator has named. Nothing blocks; each outcome comes
- * exactly once, later and by the caller's owner thread.
+ * exactly once, later and on the caller's owner thread.
  */
 public interface FunctionPort {
     /** The buffers of a connection and of its answer's parser, and the thread's stack. */
     int CALL_BYTES = 32 << 10;
 
-    /** Returns how many calls a function takes at once; empty if the account has no such one. */
+    /**
+     * Returns how many calls a function takes at once; empty if the account has no such function.
+     */
     OptionalInt concurrency(String accountId, String functionName);
 
     /** Returns the encoder for this revision of a mapping. */
@@ -28,13 +30,15 @@ public interface FunctionPort {
     /**
      * Posts one event, made of records from the mapping's encoder.
      *
-     * @param sent is run if the call has let go of the records before its outcome
-     * @return cuts the call off, which then has not started; unless the event is already sent
+     * @param sent is run if the call has released the records before its outcome
+     * @return a task that aborts the call, unless its event is already sent. An aborted call counts
+     *     as not started
      */
     Runnable invoke(Mapping mapping, List<Bytes> records, Runnable sent, Consumer<Invocation> then);
 
     /**
-     * Writes a batch to the mapping's failure destination. The outcome is the cause of a failure.
+     * Writes a batch to the mapping's failure destination. The callback gets the cause of a
+     * failure, if any.
      */
     void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then);
 
@@ -49,19 +53,21 @@ public interface FunctionPort {
         int lastSteps();
     }
 
-    /** What came of a call of a function. A cause is one short line. */
+    /** The outcome of a call of a function. A cause is one short line. */
     sealed interface Invocation {
         record Succeeded() implements Invocation {}
 
-        /** Only where the mapping reports item failures. The identifiers are not checked. */
+        /**
+         * Some records have failed. This occurs only if the mapping reports item failures. The
+         * identifiers are not checked.
+         */
         record ItemsFailed(List<String> identifiers) implements Invocation {}
 
         /** The function has failed, or its answer is not valid. */
         record Failed(String cause) implements Invocation {}
 
         /**
-         * The function may have started, so this uses up a retry. But the way to it may be at
-         * fault.
+         * The function may have started, so this uses up a retry. But the network may be at fault.
          */
         record Unanswered(String cause) implements Invocation {}
 

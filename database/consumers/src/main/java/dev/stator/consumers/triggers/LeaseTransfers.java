@@ -13,25 +13,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which functions this process hands to which other one. There are two reasons:
+ * Decides which functions' leases this process transfers, and to which process. There are two
+ * reasons:
  *
  * <ul>
- *   <li>The function has been obstructed for a whole stay. Each time that this process gives it up,
- *       its next stay doubles and it chooses another successor. So every process gets a try, and a
- *       function that is down for all moves seldom.
+ *   <li>The function has been unreachable from here for a grace period. With each transfer, this
+ *       process doubles the period and chooses another successor. So every process gets a try, and
+ *       a function that is down for all seldom moves.
  *   <li>A process has started, and holds less than its share. It gets functions only once, so one
  *       that cannot run them does not get them again and again.
  * </ul>
  *
- * A function that leaves starts no call, and goes when its running calls have ended. One with a
- * stalled call stays, since all its mappings would wait for that call. A move that has begun is
- * called off for that reason only once, or a function whose calls are all slow would never move.
+ * <p>A leaving function starts no call, and moves when its running calls have ended. One with a
+ * stalled call stays, since all its mappings would wait for that call. A transfer is cancelled for
+ * that reason only once, or a function whose calls are all slow would never move.
  */
 final class LeaseTransfers {
     private static final long FIRST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long GRACE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** Earlier handovers are forgotten when the function has run here unobstructed for so long. */
+    /**
+     * Earlier transfers are forgotten when the function has run here without a problem for this
+     * long.
+     */
     private static final long RECOVERED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** They are also forgotten when it has not come back for so long. */
@@ -45,7 +49,7 @@ final class LeaseTransfers {
         long graceNanos = FIRST_GRACE_NANOS;
         long transferredNanos;
 
-        /** When the function was last obstructed, stalled, or not held. */
+        /** When the function was last unreachable, stalled, or not held. */
         long lastProblemNanos;
 
         boolean wasCancelled;
@@ -79,7 +83,10 @@ final class LeaseTransfers {
         return Optional.ofNullable(successors.remove(function));
     }
 
-    /** To be called after each round of the leases, and may be called between them. */
+    /**
+     * Starts and cancels transfers. It must be called after each round of the leases, and may be
+     * called between rounds.
+     */
     void review(SortedMap<String, LeasedFunction> functions) {
         SortedMap<String, LeasedFunction> held = new TreeMap<>(functions);
         held.keySet().removeIf(name -> !leases.mayInvoke(name));
@@ -136,7 +143,7 @@ final class LeaseTransfers {
 
     private void rebalance(List<String> others, List<String> movable) {
         if (!leases.exists(leases.id())) {
-            return; // The last round has failed, and says nothing of the others.
+            return; // The last round has failed, so the other processes are unknown.
         }
         seenSinceNanos.keySet().removeIf(process -> !leases.exists(process));
         rebalancedTo.retainAll(seenSinceNanos.keySet());

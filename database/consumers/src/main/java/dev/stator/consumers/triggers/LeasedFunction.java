@@ -7,8 +7,8 @@ import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the mappings of one function share in the process that holds its lease: the turns at the
- * function, its running calls, and the obstacles that another process might not meet.
+ * What the mappings of one function share in the process that holds its lease: the limit on
+ * concurrent calls, its running calls, and the failures that another process might not have.
  */
 final class LeasedFunction {
     /** A call that has run for so long counts as stalled. */
@@ -35,7 +35,7 @@ final class LeasedFunction {
     /** The oldest comes first. */
     final SequencedSet<Call> calls = new LinkedHashSet<>();
 
-    /** By what is held up: all calls of the function, or one delivery. */
+    /** The key is what fails: this object for all calls of the function, or one delivery. */
     private final Map<Object, FailureStreak> failureStreaks = new LinkedHashMap<>();
 
     private final Runnable unanswered;
@@ -44,8 +44,8 @@ final class LeasedFunction {
     private boolean losesAnswers;
 
     /**
-     * @param unanswered is told of each call that has become an obstacle by ending without an
-     *     answer
+     * @param unanswered is run for each unanswered call that counts as a failure to reach the
+     *     function
      */
     LeasedFunction(CallLimiter limiter, Runnable unanswered) {
         this.limiter = limiter;
@@ -87,7 +87,9 @@ final class LeasedFunction {
         failureStreaks.remove(subject);
     }
 
-    /** What it has met says nothing about the next time that this process holds the lease. */
+    /**
+     * Forgets all failures, which must not count the next time that this process holds the lease.
+     */
     void resetFailures() {
         failureStreaks.clear();
         losesAnswers = false;

@@ -12,14 +12,14 @@ import java.util.List;
  * The attribute {@code failures} of a mapping's item, which is saved with its checkpoint.
  *
  * @param discardedAtMillis when records were last given up without a failure destination, or zero
- * @param revision of the mapping; the retries count for no other
+ * @param revision the only revision of the mapping to which the retries apply
  */
 record MappingFailures(long discardedAtMillis, long revision, List<BatchRetry> retries) {
     static final MappingFailures NONE = new MappingFailures(0, 0, List.of());
 
     private static final int FORMAT = 1;
 
-    /** Leaves room for the cursors. The retries with the most attempts are kept. */
+    /** Leaves space for the cursors. The retries with the most attempts are kept. */
     private static final int BYTES_MAX = 32 << 10;
 
     Bytes encode() {

@@ -9,15 +9,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps a copy of all mappings, without tags. While none changes, a look costs one small read. */
+/** Keeps a copy of all mappings, without tags. While none changes, a poll costs one small read. */
 final class MappingMonitor {
     /** The list is read again after a change, which may have been under way the first time. */
     private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The router that made a change may have died before it announced the end. */
+    /**
+     * The list is also read periodically, since a router may have died before it announced the end
+     * of its change.
+     */
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** The pause after a list grows with it, so that a client's changes cannot keep all busy. */
+    /**
+     * The pause after a listing grows with its length, so that a client's changes cannot keep all
+     * processes busy.
+     */
     private static final long PAUSE_NANOS_PER_MAPPING = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);

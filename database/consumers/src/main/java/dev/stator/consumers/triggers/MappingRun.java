@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process's hold on one mapping. The mapping's item is a {@link FencedCheckpoint}, and has the
+ * Runs one mapping in this process. The mapping's item is a {@link FencedCheckpoint}, and has the
  * holder's {@code checkpoint}, {@code progress} and {@code failures}. All change in one write, so
  * cursors never pass a record that is not counted.
  *
@@ -79,7 +79,9 @@ final class MappingRun {
     private Optional<String> stopReason = Optional.empty();
     private List<Cursor> cursors = List.of();
 
-    /** Like the cursors, these are the delivery's while there is one. */
+    /**
+     * While a delivery runs, it has the current retries and cursors, and these fields are stale.
+     */
     private List<BatchRetry> retries = List.of();
 
     private long retriesRevision;
@@ -91,7 +93,7 @@ final class MappingRun {
 
     /**
      * @param holder this process's id
-     * @param function a run ends when the mapping gets another one
+     * @param function the mapping's function; the run ends if that changes
      */
     MappingRun(
             ConsumerContext context,

@@ -21,15 +21,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Reads a shard for its lanes. At the end of the shard a read waits for one small record, or for
- * the size of a larger one. Only where records are known to be does it reserve memory and read a
- * page. No read brings more than was reserved for it.
+ * Reads a stream shard, and distributes its records to its queues. At the end of the shard, a long
+ * poll waits for one small record, or for the size of a larger one. Memory for a page is reserved
+ * only where records are known to exist. No read returns more than was reserved for it.
  */
 final class ShardDelivery {
     /** Lets records gather after a short page, so that a busy shard is read in larger ones. */
     private static final long SHORT_PAGE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** The least time from one fruitless read to the next. */
+    /** The least time from one empty read to the next. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A page of this size may have been ended by a bound of bytes. */
@@ -40,7 +40,7 @@ final class ShardDelivery {
     /** About what a record takes in an event besides its keys and images. */
     private static final long RECORD_FRAME_BYTES = 640;
 
-    /** So many reads must fail in a row before the mapping's last result tells of it. */
+    /** So many reads must fail in a row before the mapping's last result reports it. */
     private static final int FAILURES_MIN = 2;
 
     private final Delivery delivery;
@@ -49,7 +49,7 @@ final class ShardDelivery {
     private List<DeliveryQueue> queues = List.of();
 
     /**
-     * Where the lanes stop. If their number is to change, they all stop at the most advanced one's
+     * Where the queues stop. If their number is to change, they all stop at the most advanced one's
      * position, so that no record is repeated.
      */
     private long untilLsn;
@@ -57,7 +57,10 @@ final class ShardDelivery {
     /** The highest position that a read has reached, and whether its page was full. */
     private long headLsn;
 
-    /** The lanes find trimmed records one after the other. Up to here they are counted. */
+    /**
+     * Trimmed records are counted up to this LSN. Each queue finds them separately, and they must
+     * count once.
+     */
     private long countedLsn;
 
     /** The highest position of a record that a page has brought. */
@@ -115,7 +118,7 @@ final class ShardDelivery {
         return all;
     }
 
-    /** To be called before the first read. */
+    /** Continues an earlier holder's retries. It must be called before the first read. */
     void resume(BatchRetry retry) {
         if (retry.queueCount() == queues.size()) {
             queues.get(retry.queueIndex()).resume(retry);
@@ -126,7 +129,7 @@ final class ShardDelivery {
         queues.forEach(DeliveryQueue::dropRecords);
     }
 
-    /** Reads and starts nothing more. Batches that are under way still advance the cursor. */
+    /** Reads and starts nothing more. Batches that are in flight still advance the cursor. */
     void close() {
         isClosed = true;
         dropRecords();
@@ -170,7 +173,7 @@ final class ShardDelivery {
         read();
     }
 
-    /** Starts a read if a lane wants records. */
+    /** Starts a read if a queue wants records. */
     void read() {
         long afterLsn = Cursor.END;
         for (DeliveryQueue queue : queues) {
@@ -300,7 +303,8 @@ final class ShardDelivery {
     }
 
     /**
-     * Below feature level 11, a node may answer that nothing is missing where a record was seen.
+     * Counts records as trimmed that an earlier read returned and this page lacks. Below feature
+     * level 11, a node may not report them as missing.
      */
     private void countVanished(DeliveryQueue queue, Page page) {
         long rereadLsn = queue.rereadLsn();
@@ -320,7 +324,10 @@ final class ShardDelivery {
         }
     }
 
-    /** Saved cursors depend on this function. */
+    /**
+     * Chooses a queue by the hash of the key. Saved cursors depend on this function, so it must not
+     * change.
+     */
     private DeliveryQueue queueOf(StreamRecord record) {
         if (queues.size() == 1) {
             return queues.getFirst();

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It runs the mappings of the functions whose {@linkplain Leases lease} it holds. Once a second
  * it looks for changed mappings, sends its heartbeat, and saves the cursors that have moved. It
- * {@linkplain LeaseTransfers hands on} a function that it cannot reach.
+ * {@linkplain LeaseTransfers transfers} the lease of a function that it cannot reach.
  */
 public final class TriggerConsumer {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int BUCKET_WRITES_MAX = 16;
 
-    /** After so long it reports a mapping that no process runs, which then falls behind. */
+    /** A mapping that no process has run for this long is reported as falling behind. */
     private static final long UNSERVED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ConsumerContext context;
@@ -47,13 +47,13 @@ public final class TriggerConsumer {
     private boolean isInRound;
     private boolean needsRound;
 
-    /** Null until it is told to stop. */
+    /** Null until {@link #stop} is called. */
     private @Nullable Runnable stopped;
 
     private boolean hasStopped;
 
     /**
-     * @param incarnationId differs for each run of each process, such as a random UUID
+     * @param incarnationId differs for each incarnation of each process, such as a random UUID
      * @param node the node's name, for the mappings' results; empty if the process is the whole
      *     cluster
      */
@@ -149,7 +149,7 @@ public final class TriggerConsumer {
         return context.memory().heldBytes();
     }
 
-    /** Returns how much the running calls hold besides. */
+    /** Returns how much memory the running calls hold, apart from their records. */
     public long callBytes() {
         return context.calls().heldBytes();
     }
@@ -279,7 +279,7 @@ public final class TriggerConsumer {
                         context.port().after(0, this::assign);
                     }
                 };
-        // The review comes before the call's turn is free, so that no new call delays a move.
+        // The review comes before the call's permit is free, so that no new call delays a move.
         return new LeasedFunction(
                 new CallLimiter(() -> callsMax(function), context.calls(), whenIdle),
                 () -> transfers.review(functions));

@@ -53,12 +53,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The time in which one auto-admin leads, in one term. It wires the features of the control plane
- * to one {@link AdminContext}, and passes requests, messages and ticks to them. It begins by
- * reading all records, from which each feature resumes its work. Its state ends with it.
+ * One term of leadership of an auto-admin. It wires the features of the control plane to one {@link
+ * AdminContext}, and passes requests, messages and ticks to them. It begins by reading all records,
+ * from which each feature resumes its work. The features' state in memory is discarded when the
+ * term ends, except for {@link RetainedState}.
  */
 final class AdminTerm {
-    /** The state of features that outlasts a tenure. */
+    /** The state of features that outlasts a term. */
     record RetainedState(
             LeaderChanges leaderChanges, HeldAnswers answers, EncryptionKeyWarnings keyWarnings) {}
 
@@ -152,7 +153,8 @@ final class AdminTerm {
     }
 
     /**
-     * Confirms the leadership periodically, so that MemDS nodes may rely on what they were told.
+     * Confirms the leadership periodically by a read index, so that MemDS nodes may rely on the
+     * pushes that they have received.
      */
     private void confirmLeadership() {
         context.feed().beginReadIndex();
@@ -238,7 +240,7 @@ final class AdminTerm {
         }
     }
 
-    /** Takes a message that only the leading auto-admin acts on. */
+    /** Handles a message that only the leading auto-admin acts on. */
     void receive(Envelope envelope) {
         NodeId from = envelope.from().node();
         switch (envelope.message()) {
@@ -264,11 +266,12 @@ final class AdminTerm {
             }
             case ReplicasHeld(List<GroupId> groups) -> onReplicasReported(envelope.from(), groups);
             case SplitMessage message -> splits.receive(from, message);
-            case Message other -> throw new IllegalArgumentException("not for a tenure: " + other);
+            case Message other ->
+                    throw new IllegalArgumentException("not for the leading auto-admin: " + other);
         }
     }
 
-    /** Takes a shard's report of the groups of which it has replicas. */
+    /** Handles a shard's report of the groups of which it has replicas. */
     private void onReplicasReported(Address shard, List<GroupId> groups) {
         if (!context.records().isLoaded()) {
             return;
@@ -315,13 +318,14 @@ final class AdminTerm {
         taskQueue.begin(nowNanos);
     }
 
-    /** Runs all that the event has made due. */
+    /** Runs all steps and timers that are due after the event. */
     void finish() {
         taskQueue.finish();
     }
 
     /**
-     * Notes that the leadership seems lost: clients are sent on, and no refused write is retried.
+     * Notes that the leadership seems lost: clients are redirected, and no refused write is
+     * retried.
      */
     void setInDoubt() {
         context.records().setInDoubt(true);
@@ -332,7 +336,7 @@ final class AdminTerm {
         return context.changeQueue().writesForClient();
     }
 
-    /** Ends the tenure, and answers the clients whose tasks are unfinished. */
+    /** Ends the term, and answers the clients whose tasks are unfinished. */
     void end() {
         context.end();
         archive.end();

@@ -59,7 +59,9 @@ import org.jspecify.annotations.Nullable;
  * One thread owns it. All times in nanoseconds come from one monotonic clock.
  */
 public final class AutoAdmin {
-    /** How long a tenure outlasts its leadership to learn the outcome of a client's write. */
+    /**
+     * How long a term outlasts the loss of leadership, to learn the outcome of a client's write.
+     */
     private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Address self;
@@ -79,7 +81,7 @@ public final class AutoAdmin {
 
     private @Nullable AdminTerm term;
 
-    /** When the tenure lost its leadership; empty while it leads. */
+    /** When the term lost its leadership; empty while it leads. */
     private OptionalLong deposedAtNanos = OptionalLong.empty();
 
     /**
@@ -136,8 +138,8 @@ public final class AutoAdmin {
     }
 
     /**
-     * Ends a deposed tenure unless a client waits for a write. A leader that hands over has
-     * committed or refused every write, so that answer arrives soon.
+     * Ends a deposed term unless a client waits for a write. A leader that transfers its leadership
+     * has committed or refused every write, so that answer arrives soon.
      */
     private void endIfDeposed() {
         AdminTerm current = term;
@@ -312,7 +314,7 @@ public final class AutoAdmin {
         return term == null || term.isIdle();
     }
 
-    /** Returns whether this auto-admin has a tenure. */
+    /** Returns whether a term of this auto-admin is in progress. */
     public boolean isLeading() {
         return term != null;
     }

@@ -38,7 +38,7 @@ final class GroupIndex {
         }
         blocks[slot] = null;
         size--;
-        // What follows may have been put behind this one for want of room.
+        // Reinserts the following entries, which a collision may have pushed past this slot.
         for (int later = next(slot); blocks[later] != null; later = next(later)) {
             Bytes block = blocks[later];
             blocks[later] = null;
@@ -67,7 +67,7 @@ final class GroupIndex {
         }
     }
 
-    /** Where the group is, or the free slot where it would be. */
+    /** Returns the group's slot, or the free slot where it would be inserted. */
     private int slotOf(long group) {
         int slot = (int) (spread(group) >>> Integer.SIZE) & (groups.length - 1);
         while (blocks[slot] != null && groups[slot] != group) {

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What MemDS knows of a partition.
  *
- * @param partition as the record of its table has it
- * @param report the latest of a leader; null until there is one
+ * @param partition the descriptor from its table's record
+ * @param report the latest route that a leader has reported; null until there is one
  */
 record KnownPartition(PartitionDescriptor partition, @Nullable GroupRoute report) {
-    /** Equal for the same knowledge at every MemDS node. */
+    /** Returns a hash of the contents that is the same on every MemDS node. */
     long hash() {
         BinaryWriter writer = new BinaryWriter(256);
         PlacementKey to = partition.range().to();

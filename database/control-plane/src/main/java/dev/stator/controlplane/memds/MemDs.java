@@ -43,36 +43,44 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A MemDS node: all routing metadata in memory, lost when the process ends and told anew (ATC'22,
- * section 6.6). It decides nothing. Auto-admin tells it the tables, in one stream of pushes per
- * auto-admin:
+ * A MemDS node, which holds all routing metadata in memory (ATC'22, section 6.6). It decides
+ * nothing and stores nothing: after a restart it receives everything again. One thread owns it.
+ *
+ * <p>Auto-admin pushes the tables, and storage nodes report splits and leaders. Missed leaders are
+ * {@linkplain RouteRepair fetched from other MemDS nodes}.
  *
  * <ul>
- *   <li>A push of an older term, or one that a later push of its term overtook, is dropped whole
- *       and not confirmed. So an auto-admin that was deposed cannot bring back what its successor
- *       removed, and no list of removed tables has to be kept.
- *   <li>Every push carries all tables of one slice of the identifiers; what this node holds beyond
- *       them is dropped. Slice by slice that removes whatever went wrong.
- *   <li>From feature level 6 on a push has the outlines of its tables, and some of their
- *       partitions. Routers are then told outlines. Of a partition that is yet to come, the node
- *       says that it is not ready.
- *   <li>It is ready once the slices of the present term have covered everything. Until then it says
- *       so, and its not knowing a table means nothing.
- *   <li>Nor does it mean anything where the node is cut off, or its auto-admin is. So what it knows
- *       counts for {@link #LEASE_NANOS} only from an answer after which it knew everything, and
- *       only if auto-admin has proved since then that it still leads. Auto-admin says of no change
- *       that it is done while a node might yet deny a new table, or name one that is no more. What
- *       it knows besides it tells for ever, and says that it may be out of date: where no node
- *       knows better, that is better than nothing.
- *   <li>A node without the role is told of nothing, and forgets what it has known. It confirms that
- *       like any push, by which auto-admin sees that the node is there.
+ *   <li>A push from an older term, or one that a later push has overtaken, is dropped and not
+ *       confirmed. So a deposed auto-admin cannot bring back a removed table, and no tombstones are
+ *       needed.
+ *   <li>Every push carries a page with all tables in a range of identifiers. The node drops any
+ *       other table in that range, which repairs every difference over time.
+ *   <li>From feature level 6 on, a push has table headers and chunks of their partitions, and
+ *       routers get the headers. An answer about a partition that has not arrived yet is flagged as
+ *       not current.
+ *   <li>A node without the MemDS role gets empty pushes, and drops what it holds. Its confirmations
+ *       serve as heartbeats.
  * </ul>
  *
- * Storage nodes tell it of splits, and who leads the groups. The leaders that it has missed it
- * {@linkplain RouteRepair takes from other MemDS nodes}. Owned by one thread.
+ * <p>A router may conclude that a table does not exist only from a node that is current. The node
+ * is in one of three states:
+ *
+ * <ul>
+ *   <li><em>Not ready</em>, until the pages of the current term have covered all identifiers.
+ *   <li><em>Current</em>, while it holds a lease. The lease lasts {@link #LEASE_NANOS} from its
+ *       confirmation of a push after which it had all tables. It is valid only once auto-admin has
+ *       confirmed its leadership after that push.
+ *   <li><em>Ready without a lease</em>, as when the node or its auto-admin is cut off. It still
+ *       answers, and flags the answers as possibly stale, for the case that no node is current.
+ * </ul>
+ *
+ * <p>Auto-admin reports no change as complete while a current node could still deny a new table or
+ * return a deleted one.
  */
 public final class MemDs {
-    /** By the clock of the MemDS node. */
+    /**
+     * How long the node counts as current after it was known to have all tables, by its own clock.
+     */
     public static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final TablePage ALL_GONE =
@@ -84,30 +92,35 @@ public final class MemDs {
     private final RoutingTable tables = new RoutingTable();
     private final RouteRepair repair;
 
-    /** Shares the address and the thread of MemDS, and nothing else. */
+    /** Global admission control, which shares only the address and the thread with MemDS. */
     private final Gac gac;
 
     /** When the latest pushes of this term were answered, by their call identifiers. */
     private final NavigableMap<Long, Long> answeredAtNanos = new TreeMap<>();
 
-    /** The latest moment at which it is known to have known everything. */
+    /** The latest time at which this node is known to have had all tables. */
     private @Nullable Long currentAtNanos;
 
-    /** In which the auto-admin leads that was heard last: its own, so no two have the same. */
+    /**
+     * The ballot of the auto-admin whose pushes are accepted. No two auto-admins have the same
+     * ballot.
+     */
     private Ballot leadership = Ballot.NONE;
 
     private long lastPush;
     private TableId coveredUpTo = TablePage.START;
     private boolean ready;
 
-    /** Whether it was told pieces, so that feature level 6 is in force. */
+    /** Whether a push with chunks has arrived, which shows that feature level 6 is in force. */
     private boolean hasChunks;
 
     private long lookups;
 
     /**
-     * @param tablesChanged called when it has learnt of a change of any table, before it confirms
-     *     that: routers that share the process then use nothing that they were told before
+     * Creates an empty node.
+     *
+     * @param tablesChanged is called after any table has changed and before the push is confirmed,
+     *     so that routers in the same process stop using their cached metadata
      */
     public MemDs(Address self, Consumer<Envelope> send, Runnable tablesChanged) {
         this.self = self;
@@ -117,12 +130,12 @@ public final class MemDs {
         this.gac = new Gac(self, send);
     }
 
-    /** The cluster has these nodes from now on. */
+    /** Sets the nodes of the cluster. */
     public void setNodes(List<ClusterNode> nodes) {
         repair.setNodes(nodes);
     }
 
-    /** Time passed. To be called every second, or more often. */
+    /** Advances the time. It must be called at least once a second. */
     public void tick(long nowNanos) {
         gac.tick(nowNanos);
         if (ready && hasChunks) {
@@ -130,7 +143,7 @@ public final class MemDs {
         }
     }
 
-    /** Takes a message in, and answers it if it wants an answer. */
+    /** Handles a message, and answers it if it is a request. */
     public void receive(Envelope envelope, long nowNanos) {
         if (envelope.message() instanceof MetadataMessage message) {
             receive(envelope.from(), message, nowNanos);
@@ -166,7 +179,8 @@ public final class MemDs {
                     routes.forEach(route -> tables.partitions().put(route, true));
             case PushSplits(var splits) -> splits.forEach(tables.partitions()::put);
             case CompareRoutes request -> {
-                if (ready) { // Else nearly everything differs, and it has nothing to give.
+                // A node that is not ready differs nearly everywhere, and has no routes to offer.
+                if (ready) {
                     answer(from, repair.answer(request));
                 }
             }
@@ -191,7 +205,7 @@ public final class MemDs {
         answer(router, found);
     }
 
-    /** How many tables and partitions routers have asked for. */
+    /** Returns how many lookups of tables and partitions routers have sent. */
     public long lookups() {
         return lookups;
     }
@@ -200,7 +214,10 @@ public final class MemDs {
         send.accept(new Envelope(self, to, message));
     }
 
-    /** Whether it knows which tables there are, and which not. */
+    /**
+     * Returns whether this node is ready and holds a lease, so that its set of tables is
+     * authoritative.
+     */
     public boolean isCurrent(long nowNanos) {
         return ready && currentAtNanos != null && nowNanos - currentAtNanos < LEASE_NANOS;
     }
@@ -262,7 +279,10 @@ public final class MemDs {
         }
     }
 
-    /** It may have been started anew between two pieces of a table. */
+    /**
+     * Returns whether the page's tables are complete. The node may have restarted between two
+     * chunks of a table.
+     */
     private boolean hasAllPartitions(TablePage page, List<TableChunk> chunks) {
         return chunks.stream()
                 .filter(chunk -> chunk.table().compareTo(page.after()) > 0)
@@ -270,23 +290,23 @@ public final class MemDs {
                 .allMatch(tables::isComplete);
     }
 
-    /** Whether the present auto-admin has told it of everything. */
+    /** Returns whether the current auto-admin has pushed all tables. */
     public boolean isReady() {
         return ready;
     }
 
-    /** A table with the partitions that are known of it. */
+    /** Returns a table with its known partitions. */
     public Optional<TableDescriptor> find(String accountId, String tableName) {
         return tables.find(accountId, tableName).map(tables::withPartitions);
     }
 
-    /** Where a key of a table is. */
+    /** Returns the route of the partition that holds a key of a table. */
     public Optional<PartitionRoute> find(
             TableId table, MetadataMessage.PartitionSelector selector) {
         return tables.partitions().find(table, selector);
     }
 
-    /** The tables with the lowest identifiers. They may lack their partitions. */
+    /** Returns the tables with the lowest identifiers. They may lack their partitions. */
     public List<TableDescriptor> firstHeaders(int count) {
         return tables.first(count);
     }
@@ -299,7 +319,9 @@ public final class MemDs {
         return tables.find(accountId, tableName);
     }
 
-    /** The highest group of any table that it knows or has known; zero before the first. */
+    /**
+     * Returns the highest group identifier that this node has ever known; zero before the first.
+     */
     public long lastGroup() {
         return tables.partitions().lastGroup();
     }
@@ -308,7 +330,7 @@ public final class MemDs {
         return tables.size();
     }
 
-    /** Two MemDS nodes that know the same have the same digest. */
+    /** Returns a digest that is equal on MemDS nodes with the same contents. */
     public Bytes digest() {
         return tables.digest();
     }

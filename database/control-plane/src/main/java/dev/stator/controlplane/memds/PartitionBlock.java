@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Neighbouring partitions of one table or index, packed into a few arrays: a leaf of the tree.
- * Immutable.
+ * An immutable leaf of the {@link PartitionTree}: adjacent partitions of one table or index,
+ * encoded in a few arrays.
  */
 final class PartitionBlock {
     /** The table or index. It is in the key of the block too, but that lies elsewhere in memory. */
@@ -47,19 +47,19 @@ final class PartitionBlock {
         return heads.length;
     }
 
-    /** What stands for it in the digest of the tree. */
+    /** Returns the bytes that represent the block in the tree's digest. */
     Bytes content() {
         BinaryWriter writer = new BinaryWriter(Long.BYTES);
         writer.writeFixed64(hash);
         return writer.toBytes();
     }
 
-    /** The partition at a position, for {@link PartitionCodec} to read. */
+    /** Returns the encoded partition at a position, for {@link PartitionCodec} to read. */
     BinaryReader encoded(int position) {
         return new BinaryReader(bytes, offsets[position], offsets[position + 1]);
     }
 
-    /** How many partitions begin below the key, or at it if that counts. */
+    /** Returns how many partitions begin below the key, or also at it if {@code inclusive}. */
     int countBelow(PlacementKey key, boolean inclusive) {
         long head = key.hash();
         int low = 0;
@@ -83,7 +83,7 @@ final class PartitionBlock {
         return PartitionCodec.group(encoded(position));
     }
 
-    /** Of a group that is in this block. */
+    /** Returns the position of a group, which must be in this block. */
     int positionOf(long group) {
         int position = 0;
         while (group(position) != group) {
@@ -92,7 +92,10 @@ final class PartitionBlock {
         return position;
     }
 
-    /** The same with one partition in the place of those between two positions, one or none. */
+    /**
+     * Returns a copy in which one partition replaces those between two positions. Equal positions
+     * insert it.
+     */
     PartitionBlock with(int from, int to, KnownPartition added, PartitionCodec codec) {
         byte[] encoded = codec.encode(added);
         PartitionBlock one =
@@ -106,7 +109,7 @@ final class PartitionBlock {
         return part(0, from, 0).followedBy(one).followedBy(part(to, size(), changedHash));
     }
 
-    /** The partitions before a position, and those from it on. */
+    /** Returns two blocks: the partitions before a position, and those from it on. */
     List<PartitionBlock> splitAt(int position, PartitionCodec codec) {
         long later = hashOf(position, size(), codec);
         return List.of(part(0, position, hash - later), part(position, size(), later));

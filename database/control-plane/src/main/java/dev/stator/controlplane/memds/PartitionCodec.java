@@ -22,9 +22,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs what is known of a partition into some 30 bytes. A node with its role is a small number,
- * which means nothing to other MemDS nodes. Numbers are never taken back: there are three at most
- * for each node that the cluster has had since this process began.
+ * Encodes what is known of a partition in about 30 bytes. A node with its role is a small number,
+ * which means nothing to other MemDS nodes. Numbers are never reused: there are three at most for
+ * each node that the cluster has had since this process began.
  *
  * <pre>
  * partition := firstKey group end partitionId members report
@@ -40,7 +40,7 @@ final class PartitionCodec {
 
     private final List<Member> members = new ArrayList<>();
 
-    /** Never iterated. */
+    /** The index of each member in {@link #members}. The map is never iterated. */
     private final Map<Member, Integer> numbers = new HashMap<>();
 
     byte[] encode(KnownPartition known) {
@@ -109,7 +109,7 @@ final class PartitionCodec {
                 readReport(group, recorded, encoded));
     }
 
-    /** Reads no more than a router is told. */
+    /** Decodes only the route, which is all that a router needs. */
     PartitionRoute route(BinaryReader encoded) {
         PlacementKey from = new PlacementKey(encoded.readBytes());
         GroupId group = new GroupId(encoded.readVarint());

@@ -26,11 +26,14 @@ import org.jspecify.annotations.Nullable;
  * owner and first key.
  *
  * <p>A block begins with the first partition that is known of an owner, and with each one whose
- * group has a certain hash. So the blocks follow from the partitions alone, and two trees that know
- * the same have the same digests, in whatever order they were told.
+ * group has a certain hash. So the blocks follow from the partitions alone, and two trees with the
+ * same partitions have the same digests, in whatever order these were added.
  */
 final class PartitionTree {
-    /** On average. Fewer cost memory; more make a change and a repair dearer. */
+    /**
+     * The average number of partitions in a block. Smaller blocks cost memory; larger ones make
+     * changes and repairs slower.
+     */
     private static final int BLOCK_PARTITIONS = 64;
 
     private final PartitionCodec codec = new PartitionCodec();
@@ -39,12 +42,15 @@ final class PartitionTree {
     private PerkleTree<PartitionBlock> blocks = PerkleTree.empty(PartitionBlock::content);
     private long lastGroup;
 
-    /** The highest group that it has ever known; zero before the first. */
+    /** Returns the highest group identifier that was ever added; zero before the first. */
     long lastGroup() {
         return lastGroup;
     }
 
-    /** Empty also where the partition that holds the spot is yet to be told. */
+    /**
+     * Returns the route of the selected partition; empty also if that partition has not arrived
+     * yet.
+     */
     Optional<PartitionRoute> find(TableId owner, PartitionSelector selector) {
         return switch (selector) {
             case PartitionSelector.At(PlacementKey key) -> at(owner, key);
@@ -89,7 +95,7 @@ final class PartitionTree {
                 .map(block -> codec.route(block.encoded(block.size() - 1)));
     }
 
-    /** Empty where the group is not one of that owner. */
+    /** Returns the group's partition; empty if the group does not belong to that owner. */
     Optional<PartitionDescriptor> find(TableId owner, GroupId group) {
         return Optional.ofNullable(of(owner, blockOf(group)))
                 .map(Entry::value)
@@ -101,7 +107,7 @@ final class PartitionTree {
         return key == null ? null : blocks.floor(key);
     }
 
-    /** In the order of their ranges. */
+    /** Returns the owner's partitions in the order of their ranges. */
     List<KnownPartition> all(TableId owner) {
         List<KnownPartition> all = new ArrayList<>();
         blocks.prefix(prefix(owner)).forEach(block -> all.addAll(decode(block.value())));
@@ -120,7 +126,7 @@ final class PartitionTree {
      * Adds a partition, or changes the one with its first key, whose leader stays known. Ranges
      * only shrink, so of two ends the lower one is the newer.
      *
-     * @return whether that is news
+     * @return whether the tree has changed
      */
     boolean put(TableId owner, PartitionDescriptor partition) {
         lastGroup = Math.max(lastGroup, partition.groupId());
@@ -154,8 +160,9 @@ final class PartitionTree {
     }
 
     /**
-     * Divides the parent where it is known as it was right before the split. Else the split is
-     * known, or an earlier one is missing, whose keys would be left without a partition.
+     * Applies a split if the tree has the parent as it was right before the split. Otherwise the
+     * split is already applied, or an earlier one is missing, whose keys would be left without a
+     * partition.
      */
     void put(CommittedSplit split) {
         TableId owner = split.child().owner();
@@ -180,7 +187,7 @@ final class PartitionTree {
                 partition.partitionId(), range, partition.groupId(), partition.members());
     }
 
-    /** Whether every key of the owner is in a partition that is known. */
+    /** Returns whether every key of the owner is in a partition that is known. */
     boolean coversAllKeys(TableId owner) {
         PlacementKey next = PlacementKey.FIRST;
         for (KnownPartition known : all(owner)) {
@@ -192,7 +199,7 @@ final class PartitionTree {
         return next == null;
     }
 
-    /** Below all that is known of the owner. */
+    /** Adds a partition below all known partitions of the owner. */
     private void prepend(TableId owner, Bytes key, PartitionDescriptor partition) {
         Entry<PartitionBlock> next = of(owner, blocks.higher(key));
         PartitionBlock rest = PartitionBlock.empty(owner);
@@ -233,9 +240,9 @@ final class PartitionTree {
     }
 
     /**
-     * Takes over the report of a leader, unless a later leader has spoken.
+     * Stores a leader's report, unless a later leader has reported.
      *
-     * @param isFresh whether it is newer than what the same leader is known to have said
+     * @param isFresh whether it is newer than any stored report of the same leader
      */
     void put(GroupRoute report, boolean isFresh) {
         Entry<PartitionBlock> block = blockOf(report.group());
@@ -265,12 +272,15 @@ final class PartitionTree {
         }
     }
 
-    /** Of the blocks whose keys begin with these bytes. */
+    /** Returns the digest of the blocks whose keys begin with these bytes. */
     Bytes digest(Bytes prefix) {
         return blocks.digest(prefix);
     }
 
-    /** Adds what lies right below a prefix: branches, and the reports of a block that is there. */
+    /**
+     * Collects the branches directly below a prefix, and the reported routes of the block at that
+     * node, if it has one.
+     */
     void expand(Bytes prefix, List<Branch> branches, List<GroupRoute> reports) {
         PerkleTree.Fork<PartitionBlock> fork = blocks.fork(prefix);
         fork.prefixes().forEach(below -> branches.add(new Branch(below, digest(below))));
@@ -293,7 +303,7 @@ final class PartitionTree {
         return codec.decode(block.encoded(position));
     }
 
-    /** The block if it is one of that owner, else null. */
+    /** Returns the block if it belongs to that owner, and null otherwise. */
     private static @Nullable Entry<PartitionBlock> of(
             TableId owner, @Nullable Entry<PartitionBlock> block) {
         return block != null && block.value().isOf(owner) ? block : null;

@@ -25,10 +25,10 @@ final class PerkleNode<V> {
     private final @Nullable Entry<V> entry;
     private final List<PerkleNode<V>> children;
 
-    /** Of the children, side by side: a search among them then touches none of them. */
+    /** The first byte of each child's label, in one array, so that a search touches no child. */
     private final byte[] firstBytes;
 
-    /** Computed when first asked for; whoever computes it finds the same. */
+    /** The digest, computed on first use. Every computation gives the same result. */
     private @Nullable Bytes digest;
 
     private PerkleNode(byte[] label, @Nullable Entry<V> entry, List<PerkleNode<V>> children) {
@@ -41,7 +41,7 @@ final class PerkleNode<V> {
         }
     }
 
-    /** A node for the part of the entry's key that begins at the given index. */
+    /** Returns a leaf for the part of the entry's key that begins at the given index. */
     static <V> PerkleNode<V> leaf(byte[] key, int at, Entry<V> entry) {
         return new PerkleNode<>(Arrays.copyOfRange(key, at, key.length), entry, List.of());
     }
@@ -50,7 +50,9 @@ final class PerkleNode<V> {
         return Byte.compareUnsigned(label[0], other);
     }
 
-    /** The index of the child that begins with the byte, or -1 minus where it would stand. */
+    /**
+     * Returns the index of the child that begins with the byte, or -1 minus its insertion point.
+     */
     private int childIndex(byte first) {
         int low = 0;
         int high = firstBytes.length - 1;
@@ -69,7 +71,7 @@ final class PerkleNode<V> {
         return -1 - low;
     }
 
-    /** How many bytes the label has in common with the key from the given index on. */
+    /** Returns how many bytes the label has in common with the key from the given index on. */
     private int common(byte[] key, int at) {
         int mismatch = Arrays.mismatch(label, 0, label.length, key, at, key.length);
         return mismatch < 0 ? label.length : mismatch;
@@ -93,11 +95,16 @@ final class PerkleNode<V> {
     }
 
     /**
-     * @param at where in a key the label of the node begins
+     * The root of a subtree.
+     *
+     * @param at the index in a key at which the node's label begins
      */
     record Subtree<V>(PerkleNode<V> node, int at) {}
 
-    /** The highest node all of whose keys begin with the given bytes; null where no key does. */
+    /**
+     * Returns the highest node all of whose keys begin with the given bytes; null where no key
+     * does.
+     */
     @Nullable Subtree<V> subtree(byte[] prefix) {
         PerkleNode<V> node = this;
         int at = 0;
@@ -115,7 +122,7 @@ final class PerkleNode<V> {
         }
     }
 
-    /** Of a node that was reached by the prefix. */
+    /** Returns the branches of this node, which {@link #subtree} has found for the prefix. */
     PerkleTree.Fork<V> fork(Bytes prefix, int at) {
         byte[] path = Arrays.copyOf(prefix.unsafeArray(), at + label.length + 1);
         System.arraycopy(label, 0, path, at, label.length);
@@ -146,15 +153,17 @@ final class PerkleNode<V> {
         return node.first();
     }
 
-    /** The greatest entry below the key, or at it if that counts. */
+    /** Returns the greatest entry below the key, or at it if {@code inclusive}. */
     @Nullable Entry<V> below(byte[] key, boolean inclusive) {
         int common = common(key, 0);
         return below(key, common, common, inclusive);
     }
 
     /**
-     * @param common how much of the label is in the key
-     * @param at where that ends in the key
+     * Continues that search at this node.
+     *
+     * @param common how many bytes of the label match the key
+     * @param at the index in the key at which the match ends
      */
     private @Nullable Entry<V> below(byte[] key, int common, int at, boolean inclusive) {
         if (common < label.length) {
@@ -177,7 +186,7 @@ final class PerkleNode<V> {
         return before >= 0 ? children.get(before).last() : entry;
     }
 
-    /** The least entry above the key, or at it if that counts. */
+    /** Returns the least entry above the key, or at it if {@code inclusive}. */
     @Nullable Entry<V> above(byte[] key, boolean inclusive) {
         PerkleNode<V> node = this;
         Entry<V> best = null;
@@ -228,7 +237,10 @@ final class PerkleNode<V> {
         return new PerkleNode<>(label, entry, changed);
     }
 
-    /** Two nodes in the place of this one, and a third for the rest of the key if it has one. */
+    /**
+     * Splits this node in two after the common bytes, and adds a leaf for the rest of the key, if
+     * any.
+     */
     private PerkleNode<V> split(int common, byte[] key, int at, Entry<V> added) {
         byte[] upper = Arrays.copyOf(label, common);
         PerkleNode<V> lower =
@@ -243,7 +255,7 @@ final class PerkleNode<V> {
                 lower.compareFirstByte(key[at]) < 0 ? List.of(lower, leaf) : List.of(leaf, lower));
     }
 
-    /** This node without a key that it has; null if nothing remains. */
+    /** Returns this node without a key that it has; null if nothing remains. */
     @Nullable PerkleNode<V> without(byte[] key, int start) {
         int at = start + label.length;
         if (at == key.length) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * holds an item is found, and its ceiling; and two trees with the same content have the same root
  * digest, in whatever order they were filled.
  *
- * <p>Immutable: a change makes a new tree, which shares all but the path to the change. Keys are
+ * <p>Immutable: a change creates a new tree, which shares all but the path to the change. Keys are
  * ordered as unsigned bytes. Costs grow with the length of a key, not with the number of keys.
  * Digests are computed when they are asked for, and only of what changed since.
  */
@@ -33,7 +33,10 @@ public final class PerkleTree<V> {
     }
 
     /**
-     * @param content what stands for a value in the digest: different values, different bytes
+     * Returns an empty tree.
+     *
+     * @param content returns the bytes that represent a value in the digest; they must differ for
+     *     different values
      */
     public static <V> PerkleTree<V> empty(Function<? super V, Bytes> content) {
         return new PerkleTree<>(content, null, 0);
@@ -47,7 +50,7 @@ public final class PerkleTree<V> {
         return root == null;
     }
 
-    /** This tree with the value under the key, in the place of any earlier one. */
+    /** Returns a tree in which the key has this value. */
     public PerkleTree<V> with(Bytes key, V value) {
         Entry<V> entry = new Entry<>(key, value);
         if (root == null) {
@@ -57,7 +60,7 @@ public final class PerkleTree<V> {
         return new PerkleTree<>(content, root.with(key.unsafeArray(), 0, entry), newSize);
     }
 
-    /** This tree without the key; the tree itself where it does not have the key. */
+    /** Returns a tree without the key; this tree if it does not have the key. */
     public PerkleTree<V> without(Bytes key) {
         if (root == null || get(key) == null) {
             return this;
@@ -70,22 +73,22 @@ public final class PerkleTree<V> {
         return found == null ? null : found.value();
     }
 
-    /** The entry with the greatest key that is not above the given one. */
+    /** Returns the entry with the greatest key that is not above the given one. */
     public @Nullable Entry<V> floor(Bytes key) {
         return root == null ? null : root.below(key.unsafeArray(), true);
     }
 
-    /** The entry with the greatest key below the given one. */
+    /** Returns the entry with the greatest key below the given one. */
     public @Nullable Entry<V> lower(Bytes key) {
         return root == null ? null : root.below(key.unsafeArray(), false);
     }
 
-    /** The entry with the least key that is not below the given one. */
+    /** Returns the entry with the least key that is not below the given one. */
     public @Nullable Entry<V> ceiling(Bytes key) {
         return root == null ? null : root.above(key.unsafeArray(), true);
     }
 
-    /** The entry with the least key above the given one. */
+    /** Returns the entry with the least key above the given one. */
     public @Nullable Entry<V> higher(Bytes key) {
         return root == null ? null : root.above(key.unsafeArray(), false);
     }
@@ -94,62 +97,65 @@ public final class PerkleTree<V> {
         return root == null ? null : root.last();
     }
 
-    /** All entries in the order of their keys. */
+    /** Returns all entries in the order of their keys. */
     public Iterable<Entry<V>> all() {
         return greaterOrEqual(Bytes.EMPTY);
     }
 
-    /** The entries whose keys begin with the given bytes, in order. */
+    /** Returns the entries whose keys begin with the given bytes, in order. */
     public Iterable<Entry<V>> prefix(Bytes prefix) {
         return () -> new EntryIterator(ceiling(prefix), key -> key.startsWith(prefix));
     }
 
-    /** The entries below a key, in order. */
+    /** Returns the entries below a key, in order. */
     public Iterable<Entry<V>> lessThan(Bytes to) {
         return between(Bytes.EMPTY, to);
     }
 
-    /** The entries above a key, in order. */
+    /** Returns the entries above a key, in order. */
     public Iterable<Entry<V>> greaterThan(Bytes from) {
         return () -> new EntryIterator(higher(from), key -> true);
     }
 
-    /** The entries from a key on, in order. */
+    /** Returns the entries from a key on, in order. */
     public Iterable<Entry<V>> greaterOrEqual(Bytes from) {
         return () -> new EntryIterator(ceiling(from), key -> true);
     }
 
-    /** The entries from the first key on and below the second one, in order. */
+    /** Returns the entries from the first key on and below the second one, in order. */
     public Iterable<Entry<V>> between(Bytes from, Bytes to) {
         return () -> new EntryIterator(ceiling(from), key -> key.compareTo(to) < 0);
     }
 
-    /** SHA-256 over the content of the tree: equal exactly where the trees hold the same. */
+    /**
+     * Returns the SHA-256 digest of the tree, which is equal exactly for trees with the same
+     * content.
+     */
     public Bytes digest() {
         return root == null ? PerkleNode.EMPTY_DIGEST : root.digest(content);
     }
 
-    /** The same of the entries whose keys begin with the given bytes. */
+    /** Returns the digest of the entries whose keys begin with the given bytes. */
     public Bytes digest(Bytes prefix) {
         PerkleNode.Subtree<V> top = root == null ? null : root.subtree(prefix.unsafeArray());
         return top == null ? PerkleNode.EMPTY_DIGEST : top.node().digest(content);
     }
 
     /**
-     * Where the keys with a common beginning part.
+     * The point at which keys with a common prefix diverge.
      *
-     * @param value of the key that ends there, if one does
-     * @param prefixes of the others, in order: each is longer than the common beginning
+     * @param value the value of the key that ends there, if one does
+     * @param prefixes the prefixes of the branches, in order; each is longer than the common prefix
      */
     public record Fork<V>(@Nullable V value, List<Bytes> prefixes) {}
 
-    /** Where the keys part that begin with the given bytes. */
+    /** Returns the point at which the keys with the given prefix diverge. */
     public Fork<V> fork(Bytes prefix) {
         PerkleNode.Subtree<V> top = root == null ? null : root.subtree(prefix.unsafeArray());
         return top == null ? new Fork<>(null, List.of()) : top.node().fork(prefix, top.at());
     }
 
-    /** Steps from entry to entry, each found anew from the key of the one before. */
+    /** Iterates by looking up the successor of the previous key. */
     private final class EntryIterator implements Iterator<Entry<V>> {
         private final Predicate<Bytes> wanted;
         private @Nullable Entry<V> next;

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last answers of a {@link PartitionTree}. Every request of a client asks, and most of them for
- * a few partitions, which need not be searched and unpacked each time.
+ * Caches the latest results of a {@link PartitionTree}. Every client request causes a lookup,
+ * mostly for a few partitions, which then need not be searched and decoded each time.
  */
 final class RecentRoutes {
     private static final int SLOT_BITS = 8;
@@ -16,10 +16,10 @@ final class RecentRoutes {
     private final long[] owners = new long[1 << SLOT_BITS];
     private final @Nullable PartitionRoute[] routes = new PartitionRoute[1 << SLOT_BITS];
 
-    /** What the answers were found in. */
+    /** The version of the tree from which the cached routes come. */
     private @Nullable PerkleTree<PartitionBlock> source;
 
-    /** Null where it is not remembered of exactly these blocks. */
+    /** Returns the cached route, or null. Another version of the tree clears the cache. */
     @Nullable PartitionRoute find(
             PerkleTree<PartitionBlock> blocks, TableId owner, PlacementKey key) {
         if (source != blocks) {
@@ -33,14 +33,14 @@ final class RecentRoutes {
                 : null;
     }
 
-    /** Remembers a route of the blocks that {@link #find} has been given. */
+    /** Caches a route from the tree that was last passed to {@link #find}. */
     void put(TableId owner, PlacementKey key, PartitionRoute route) {
         int slot = slot(owner, key);
         owners[slot] = owner.value();
         routes[slot] = route;
     }
 
-    /** An owner takes a sixteenth of the slots at most. */
+    /** Returns the slot of a key. One owner uses at most a sixteenth of the slots. */
     private static int slot(TableId owner, PlacementKey key) {
         return (int) (GroupIndex.spread(owner.value()) + (key.hash() >>> 60))
                 & ((1 << SLOT_BITS) - 1);

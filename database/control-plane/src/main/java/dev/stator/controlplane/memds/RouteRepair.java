@@ -20,27 +20,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the leaders that another MemDS node has heard of and this one has not, by comparing digests
- * from the root of the tree down. Each node takes what it lacks, from one of the others in turn.
+ * Fetches the routes that another MemDS node has and this one lacks (anti-entropy). Each node
+ * compares its tree with one of the others in turn, from the root down:
  *
- * <pre>
- * RESTING    after a while the next node is sent the digest of the root: COMPARING
- * COMPARING  for each digest that differs the other node answers with those right below it, or with
- *            the routes of a block. Digests that differ here are sent back, a few at a time.
- *            None is left, or no answer comes: RESTING
- * </pre>
+ * <ol>
+ *   <li>After a pause, it sends its root digest to the next node.
+ *   <li>For each digest that differs, that node answers with the digests directly below it, or with
+ *       the routes of a block.
+ *   <li>This node asks for the branches that differ, a few at a time. The comparison ends when none
+ *       is left, or no answer arrives.
+ * </ol>
  *
- * Nodes that know the same exchange one digest. Only routes are taken: tables and ranges are told
- * again and again, and a node that was cut off could bring back what was removed.
+ * <p>Nodes with the same contents exchange one digest. Only routes are copied. Auto-admin pushes
+ * tables and ranges continuously, and a node that was cut off could bring back removed ones.
  */
 final class RouteRepair {
-    /** From one comparison to the next, and how long an answer is waited for. */
+    /** The pause between two comparisons, which is also the timeout for an answer. */
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Of one question. The answer has up to 256 digests and one block for each. */
+    /**
+     * The most branches in one request. The answer has up to 256 digests and one block for each.
+     */
     static final int BRANCHES_MAX = 8;
 
-    /** Branches that differ and are yet to be asked for. More are left to the next comparison. */
+    /**
+     * How many differing branches may wait to be requested. Further ones are left to the next
+     * comparison.
+     */
     private static final int WAITING_MAX = 16_384;
 
     private final Address self;

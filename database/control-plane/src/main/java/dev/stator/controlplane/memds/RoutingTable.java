@@ -24,18 +24,20 @@ import java.util.Set;
  * as long as its table or index is.
  */
 final class RoutingTable {
-    /** As they were told, whole or as outlines, without routes. */
+    /** The tables as they were pushed, in full or as table headers, without routes. */
     private PerkleTree<TableEntry> byName = PerkleTree.empty(RoutingTable::content);
 
     private PerkleTree<TableEntry> byId = PerkleTree.empty(RoutingTable::content);
     private final PartitionTree partitions = new PartitionTree();
 
-    /** The tables, and their global secondary indexes. Never iterated. */
+    /**
+     * The identifiers of the tables and their global secondary indexes. The set is never iterated.
+     */
     private final Set<TableId> owners = new HashSet<>();
 
     private long changes;
 
-    /** How often a table came, went, or became another one for routers. */
+    /** Returns how often a table was added, removed, or changed in a way that routers see. */
     long changes() {
         return changes;
     }
@@ -48,12 +50,12 @@ final class RoutingTable {
         return partitions;
     }
 
-    /** Whether a table or a global secondary index has this identifier. */
+    /** Returns whether a table or a global secondary index has this identifier. */
     boolean has(TableId owner) {
         return owners.contains(owner);
     }
 
-    /** The tables with the lowest identifiers, as they were told. */
+    /** Returns the tables with the lowest identifiers, as they were pushed. */
     List<TableDescriptor> first(int count) {
         List<TableDescriptor> first = new ArrayList<>();
         for (var rest = byId.all().iterator(); rest.hasNext() && first.size() < count; ) {
@@ -71,7 +73,10 @@ final class RoutingTable {
                 owner -> partitions.all(owner).stream().map(KnownPartition::partition).toList());
     }
 
-    /** As it was told. A closed table has no name for routers; only its partitions are found. */
+    /**
+     * Returns the table as it was pushed. A closed table is not found by name; routers find only
+     * its partitions.
+     */
     Optional<TableDescriptor> find(String accountId, String tableName) {
         return Optional.ofNullable(byName.get(nameKey(accountId, tableName)))
                 .map(TableEntry::table)
@@ -83,7 +88,7 @@ final class RoutingTable {
         TableEntry entry = new TableEntry(table, pushed.version(), List.of());
         TableEntry before = byId.get(idKey(table.id()));
         boolean isChanged = before == null || !before.table().equals(table);
-        if (isChanged || !entry.equals(before)) { // Most are told again and again.
+        if (isChanged || !entry.equals(before)) { // Most pushes repeat an unchanged table.
             byId = byId.with(idKey(table.id()), entry);
             byName = byName.with(nameKey(table), entry);
         }
@@ -100,7 +105,10 @@ final class RoutingTable {
         pushed.routes().forEach(route -> partitions.put(route, isChanged));
     }
 
-    /** All partitions of an owner, or none where they come in pieces. */
+    /**
+     * Replaces all partitions of an owner. The list is empty if they arrive in chunks, and the
+     * known ones then stay.
+     */
     private void put(TableId owner, List<PartitionDescriptor> all) {
         owners.add(owner);
         if (all.isEmpty()) {
@@ -127,7 +135,10 @@ final class RoutingTable {
         chunk.routes().forEach(route -> partitions.put(route, changed.contains(route.group())));
     }
 
-    /** Whether all partitions are known of the piece's table. Leaders may have told of more. */
+    /**
+     * Returns whether all partitions of the chunk's table are known. There may be more than the
+     * chunk counts, since leaders report splits.
+     */
     boolean isComplete(TableChunk chunk) {
         TableEntry table = byId.get(idKey(chunk.table()));
         return table != null
@@ -161,7 +172,7 @@ final class RoutingTable {
         }
     }
 
-    /** Takes over a slice, and drops every other table that is in its range. */
+    /** Stores the tables of a page, and drops every other table that is in its range. */
     void replace(TablePage page) {
         List<TableId> gone = new ArrayList<>();
         for (Entry<TableEntry> entry : byId.greaterThan(idKey(page.after()))) {
@@ -178,7 +189,7 @@ final class RoutingTable {
         page.tables().forEach(this::put);
     }
 
-    /** Equal at two MemDS nodes exactly where they know the same. */
+    /** Returns a digest that is equal exactly on MemDS nodes with the same contents. */
     Bytes digest() {
         BinaryWriter writer = new BinaryWriter();
         writer.writeBytes(byId.digest());

@@ -1,7 +1,7 @@
 /**
- * MemDS: the routing metadata in memory, and the tree that holds it. What a router asks for every
- * request is answered here; what is true is decided elsewhere (tables by auto-admin, membership by
- * storage nodes).
+ * MemDS: the routing metadata in memory, and the tree that holds it. It answers the lookup that a
+ * router sends for every request. It is not the source of truth: auto-admin decides on tables, and
+ * storage nodes on membership.
  */
 @NullMarked
 package dev.stator.controlplane.memds;

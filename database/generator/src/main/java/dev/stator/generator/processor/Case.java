@@ -38,7 +38,7 @@ record Case(Element element, List<Integer> tags, int since, Optional<TypeElement
         return wrapped(own, "");
     }
 
-    /** Returns the expression that makes the subtype from a value of the element. */
+    /** Returns the expression that builds the subtype from a value of the element. */
     String instance(String value) {
         return wrapped(value, "new ");
     }

@@ -117,7 +117,7 @@ final class CodecEmitter {
         };
     }
 
-    /** Returns the code of a value about whose form no tag can tell. */
+    /** Returns the code of a nested value. It has no tag, so it must have only one form. */
     private Code part(TypeMirror type, String hint, Element user) {
         return withOneForm(of(type, hint, user), user);
     }

@@ -16,7 +16,7 @@ import javax.lang.model.SourceVersion;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.util.ElementFilter;
 
-/** Runs the emitters for each annotated type, and turns their complaints into compile errors. */
+/** Runs the emitters for each annotated type, and turns their exceptions into compile errors. */
 public final class Generator extends AbstractProcessor {
     private static final Map<Class<? extends Annotation>, Function<TypeElement, List<SourceFile>>>
             EMITTERS =

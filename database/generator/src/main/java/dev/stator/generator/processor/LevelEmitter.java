@@ -19,8 +19,8 @@ import javax.lang.model.type.TypeMirror;
  * Writes {@code DerivedLevels}: a method {@code ofT} for each type T in which a feature level is
  * stated. It returns the highest level among the parts of a value, or zero.
  *
- * <p>It does not look into a type with a hand-written codec. That, and any other, may have a
- * hand-written {@code levelOf}.
+ * <p>It does not look into a type with a hand-written codec. Any type may have a hand-written
+ * {@code levelOf}.
  */
 final class LevelEmitter {
     private final HandWritten handWritten;

@@ -9,7 +9,10 @@ import javax.lang.model.type.ArrayType;
 import javax.lang.model.type.TypeMirror;
 import javax.lang.model.util.ElementFilter;
 
-/** Writes {@code DerivedRecipients}, whose method {@code isFor} tells if a role takes a message. */
+/**
+ * Writes {@code DerivedRecipients}, whose method {@code isFor} returns whether a role receives a
+ * message.
+ */
 final class RecipientEmitter {
     private final TypeElement annotation;
     private final TypeMirror role;

@@ -29,8 +29,8 @@ public final class Canary {
     }
 
     /**
-     * Runs the checks in order. An endpoint that leaves the first check unanswered is spared the
-     * others: each would wait as long.
+     * Runs the checks in order. If the endpoint does not answer the first, the others are skipped,
+     * since each would time out too.
      */
     public List<Outcome> round(Connection connection, List<Check> checks)
             throws InterruptedException {

@@ -18,7 +18,7 @@ public record CanaryTable(String name, boolean hasStream) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{3,255}");
     private static final String NOT_FOUND = "ResourceNotFoundException";
 
-    /** The server has refused for a reason that does not pass, such as a wrong key. */
+    /** The server has refused for a permanent reason, such as a wrong key. */
     public static final class UnusableException extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -31,7 +31,7 @@ final class CheckSession {
         }
     }
 
-    /** Something that becomes true after a while. */
+    /** A condition that eventually becomes true. */
     interface Condition {
         boolean holds() throws CheckFailedException, InterruptedException;
     }
@@ -89,7 +89,7 @@ final class CheckSession {
         }
     }
 
-    /** Repeats calls with growing pauses until they show something, for as long as it may lag. */
+    /** Polls a condition with exponential backoff, for up to {@link #LAG_SECONDS_MAX} of pauses. */
     void await(Condition condition, String otherwise)
             throws CheckFailedException, InterruptedException {
         long leftMillis = TimeUnit.SECONDS.toMillis(LAG_SECONDS_MAX);

@@ -5,7 +5,7 @@ import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checks of what follows a write after a while: the global index and the stream. */
+/** The checks of the global index and the stream, which a write reaches asynchronously. */
 record FeedChecks(CheckSession session, CanaryItems items) {
     private static final int SHARD_PAGES_MAX = 10;
 

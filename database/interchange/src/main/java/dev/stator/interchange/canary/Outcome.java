@@ -1,7 +1,7 @@
 package dev.stator.interchange.canary;
 
 /**
- * What became of one call of a round.
+ * The outcome of one call of a round.
  *
  * @param nanos from sending to the answer; 0 for a skipped call
  * @param problem one line without control characters; empty if the call passed or was skipped

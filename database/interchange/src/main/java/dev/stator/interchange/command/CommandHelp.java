@@ -35,7 +35,7 @@ public record CommandHelp(CommandSpec spec) {
                         Map.of("all", help -> new CommandHelp(help.commandSpec()).text()));
     }
 
-    /** Returns what the list of commands says of this one, and then its description. */
+    /** Returns the command's summary from its parent's list, followed by its description. */
     public List<String> description() {
         List<String> paragraphs = new ArrayList<>();
         if (spec.parent() != null) {
@@ -115,7 +115,7 @@ public record CommandHelp(CommandSpec spec) {
         return argument.arity().min() == 0 ? "[" + label + "]" : label;
     }
 
-    /** Adds the declared default, unless the description has words of its own for it. */
+    /** Adds the declared default, unless the description already states one. */
     private static String describe(ArgSpec argument) {
         String text = String.join(" ", argument.description());
         boolean hasDefault = argument.defaultValue() != null && !argument.typeInfo().isBoolean();

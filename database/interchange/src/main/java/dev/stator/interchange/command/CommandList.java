@@ -4,7 +4,10 @@ import java.util.List;
 
 /** The subcommands of a command, in groups. It is the user object of that command's spec. */
 public record CommandList(List<Group> groups) {
-    /** Those of both programs. The launchers send each to its program; a test compares them. */
+    /**
+     * The commands of both programs. The launchers dispatch each to its program; a test compares
+     * them with this list.
+     */
     public static final CommandList OF_STATOR =
             new CommandList(
                     List.of(

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import tools.jackson.core.JsonGenerator;
 
-/** What the cells of a column are: a type of the API, or any value with its type. */
+/** The type of a CSV column: one of the API's attribute types, or {@link #ANY}. */
 public enum CellType {
     S,
     N,
@@ -31,10 +31,10 @@ public enum CellType {
     BS,
     L,
     M,
-    /** As JSON with its type: for attributes that have several. */
+    /** Each cell is DynamoDB JSON. This is for attributes whose type differs between items. */
     ANY;
 
-    /** What is no value of a type. */
+    /** Thrown if a cell is not a valid value of its column's type. */
     public static final class BadCellException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -68,7 +68,7 @@ public enum CellType {
         return valueOf(value.typeName());
     }
 
-    /** The value that a cell has. */
+    /** Parses a cell. */
     AttributeValue read(String cell) throws BadCellException {
         try {
             return switch (this) {
@@ -123,7 +123,7 @@ public enum CellType {
         };
     }
 
-    /** The cell for a value, which is of this type, or of any. */
+    /** Formats a value as a cell. The value must have this type, unless this is {@link #ANY}. */
     String write(AttributeValue value) {
         if (this == ANY) {
             return json(value);
@@ -151,7 +151,7 @@ public enum CellType {
         return target.toString(UTF_8);
     }
 
-    /** What stands behind the type in {@code {"SS":["a"]}}. */
+    /** Returns a value's JSON without its type: the array of {@code {"SS":["a"]}}. */
     private static String content(AttributeValue value) {
         String json = json(value);
         return json.substring(json.indexOf(':') + 1, json.length() - 1);

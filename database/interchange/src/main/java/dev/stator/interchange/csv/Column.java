@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the cells of a column become values.
  *
- * @param type null where each cell tells its own, see {@link ConsoleCells}
+ * @param type null where each cell has its own type, see {@link ConsoleCells}
  * @param decimalMark null where numbers are written as the API has them
  */
 record Column(
         String name, @Nullable CellType type, @Nullable DecimalMark decimalMark, Style style) {
-    /** Whether an empty cell is an attribute that the item lacks. */
+    /** Returns whether an empty cell stands for a missing attribute rather than an empty value. */
     boolean omitsEmptyCell(boolean isQuoted) {
         // A spreadsheet may quote all cells, and only text and binaries can be empty.
         return style != Style.EXPORT || !isQuoted || (type != CellType.S && type != CellType.B);

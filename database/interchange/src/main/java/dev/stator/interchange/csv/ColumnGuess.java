@@ -6,9 +6,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Guesses the type of a column from all its cells. It is a number or a boolean only where every
- * cell can be had back from it as it is written, so zeros before or behind, exponents, plus signs
- * and more than 15 digits (which many programs round) make a column text.
+ * Infers the type of a CSV column from all its cells.
+ *
+ * <p>A column becomes a number or a boolean only if every cell's text can be reproduced from its
+ * value. So leading or trailing zeros, exponents, plus signs and more than 15 digits (which many
+ * programs round) make it text.
  */
 final class ColumnGuess {
     private static final int DIGITS_MAX = 15;
@@ -25,7 +27,7 @@ final class ColumnGuess {
     private boolean fitsPoint = true;
     private boolean fitsComma;
 
-    /** Whether a mark is there at all, and whether every one could stand between thousands. */
+    /** Records whether a comma occurs, and whether every one could be a thousands separator. */
     private final MarkUsage commas = new MarkUsage(',');
 
     private final MarkUsage points = new MarkUsage('.');
@@ -36,7 +38,8 @@ final class ColumnGuess {
     private Diagnostic commaMismatch = NOTHING;
 
     /**
-     * @param separator of the cells; beside a semicolon either mark may be the decimal one
+     * @param separator the cell separator; with a semicolon, the decimal mark may be a point or a
+     *     comma
      */
     ColumnGuess(String name, char separator) {
         this.name = name;
@@ -123,7 +126,7 @@ final class ColumnGuess {
                         cellAndLine + " is no number", name, "N", "refuses such rows only");
     }
 
-    /** Lower case, upper case, or a capital first. */
+    /** Returns the cell's letter case: lower, upper or capitalized. */
     private static String styleOf(String cell) {
         if (cell.equals(cell.toLowerCase(Locale.ROOT))) {
             return "lower";
@@ -131,7 +134,7 @@ final class ColumnGuess {
         return cell.equals(cell.toUpperCase(Locale.ROOT)) ? "upper" : "capital";
     }
 
-    /** Whether a number is written as it would be written again. */
+    /** Returns whether the cell is a number in canonical form, which formatting would reproduce. */
     static boolean isNumber(String cell, char mark) {
         int length = cell.length();
         int first = cell.startsWith("-") ? 1 : 0;
@@ -190,13 +193,15 @@ final class ColumnGuess {
         return fitsComma && commas.seen && !commas.thousands;
     }
 
-    /** Whether one cannot know if 1.234 is more than a thousand. */
+    /**
+     * Returns whether the mark in a number like 1.234 could separate either thousands or decimals.
+     */
     private boolean isAmbiguous() {
         return (fitsComma && commas.isAmbiguous())
                 || (fitsPoint && separator == ';' && points.isAmbiguous());
     }
 
-    /** What one may want to know of a column that could have been numbers. */
+    /** Returns why a column that looks numeric is read as text; empty for other columns. */
     Optional<Diagnostic> warning() {
         boolean isMostlyNumeric = type() == CellType.S && 2 * numeric > cells - nulls;
         if (isAmbiguous()) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the rows of a table to settle how each column is read. */
+/** Examines the rows of a CSV file to decide how each column is parsed. */
 final class ColumnInference {
     private static final Pattern ROW_NUMBER = Pattern.compile("0|[1-9]\\d{0,17}");
 
@@ -48,7 +48,7 @@ final class ColumnInference {
         isNumbered = columns.size() > 1 && layout.headings().getFirst().name().isEmpty();
     }
 
-    /** Whether all rows have to be seen. If not, the first ones tell the decimal mark. */
+    /** Whether all rows have to be seen. If not, the first ones determine the decimal mark. */
     boolean needsAllRows() {
         return isNumbered
                 || columns.stream()
@@ -88,7 +88,7 @@ final class ColumnInference {
         return isNumbered && lastNumber >= 0;
     }
 
-    /** Decides, after the rows were added. */
+    /** Returns the inferred columns. Call it after all rows were added. */
     List<Column> columns(WarningSink warnings) {
         if (isNumbered()) {
             warnings.accept("the first column has no name and counts the rows; it is left out");

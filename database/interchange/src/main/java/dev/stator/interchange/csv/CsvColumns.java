@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns that a table of text needs to hold some items without loss: all items must have been
- * seen before the first is written. Safe for several threads.
+ * The columns that a CSV file needs to hold some items without loss: all items must have been seen
+ * before the first is written. Safe for several threads.
  */
 public final class CsvColumns {
     /** As many as spreadsheets have, and as the reader takes. */
@@ -33,7 +33,7 @@ public final class CsvColumns {
         this.keys = keys;
     }
 
-    /** Makes room for an item; returns false if there is none. */
+    /** Adds the columns that an item needs. Returns false if there are now too many. */
     public synchronized boolean add(Item item) {
         for (Map.Entry<String, AttributeValue> attribute : item.attributes().entrySet()) {
             CellType type = CellType.of(attribute.getValue());
@@ -50,7 +50,7 @@ public final class CsvColumns {
         return one == CellType.NULL ? other : CellType.ANY;
     }
 
-    /** Writes a table: a header that tells the types, and a row for each item. */
+    /** Writes a header with the types, and a row for each item. */
     public synchronized void write(RecordReader items, char separator, OutputStream target)
             throws IOException, BadRecordException {
         List<String> names = new ArrayList<>(keys);

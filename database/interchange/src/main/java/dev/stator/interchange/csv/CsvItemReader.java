@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a table of text as items. An empty cell is an attribute that the item lacks. */
+/** Reads the rows of a CSV file as items. An empty cell is a missing attribute. */
 public final class CsvItemReader implements RecordReader {
     private static final Pattern TOTALS =
             Pattern.compile(
@@ -53,10 +53,10 @@ public final class CsvItemReader implements RecordReader {
     }
 
     /**
-     * Looks through the file for the types of columns, unless they are known.
+     * Scans the file for the types of columns, unless they are known.
      *
      * @param head the beginning of the text
-     * @param warnings hears what was guessed or left out, now and while rows are read
+     * @param warnings receives what was guessed or left out, now and while rows are read
      */
     public CsvItemReader(
             Source source, String file, byte[] head, CsvOptions options, WarningSink warnings)
@@ -155,7 +155,10 @@ public final class CsvItemReader implements RecordReader {
                 .formatted(cells, cells == 1 ? "cell" : "cells", namedWidth);
     }
 
-    /** Sums below a table are no item, and look like one. */
+    /**
+     * Warns if the last row seems to hold a spreadsheet's totals, since it is imported like an
+     * item.
+     */
     private void warnOfTotals(@Nullable CsvRow row) {
         if (row != null
                 && !row.isBroken()

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the header of a table of text is, what it says, and what separates the cells.
+ * The header and the cell separator of a CSV file.
  *
  * @param header null if there is none
  * @param sample the first rows below the header
@@ -28,7 +28,7 @@ record CsvLayout(
         List<CsvRow> sample) {
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
-    /** Looks at the beginning of a table. */
+    /** Detects the layout from the beginning of a file. */
     static CsvLayout of(byte[] head, String file, CsvOptions options, WarningSink warnings)
             throws IOException {
         CsvSample sample = CsvSample.best(head, options);
@@ -213,7 +213,9 @@ record CsvLayout(
         return Arrays.equals(text, from, text.length, header.text(), 0, header.text().length);
     }
 
-    /** Whether somebody has aligned the header with spaces, and presumably the rows too. */
+    /**
+     * Returns whether the header is aligned with spaces, in which case the rows presumably are too.
+     */
     boolean isPadded() {
         for (int i = 0; header != null && i < header.cells().size(); i++) {
             String cell = header.cells().get(i);

@@ -5,10 +5,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a table of text before it is looked at.
+ * The options for reading a CSV file.
  *
  * @param separator null to recognise it
- * @param columns the names of the columns where the table has no header; else empty
+ * @param columns the names of the columns where the file has no header; else empty
  * @param types of columns, by name
  * @param keys columns that must be there
  * @param decimalComma whether numbers have a comma for certain
@@ -20,7 +20,7 @@ public record CsvOptions(
         List<String> keys,
         boolean decimalComma,
         Rules rules) {
-    /** How rows are cut into cells. */
+    /** How rows are split into cells. */
     public enum Rules {
         /** Short rows are taken, and quotes that enclose no cell are text; both are reported. */
         LENIENT,

@@ -10,16 +10,16 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The cells of a row. They hold bytes, not characters: each byte is the character of Latin-1 with
- * its code. So what is no UTF-8 spoils its own row only, and turning it into text is work for the
- * thread that needs the row.
+ * The cells of one CSV row, not yet decoded: each byte is stored as the Latin-1 character with its
+ * code. So invalid UTF-8 affects only its own row, and the thread that needs the row does the
+ * decoding.
  *
- * @param line where it begins
+ * @param line where the row begins
  * @param quoted which cells are in quotes
- * @param text as it stands in the file, without the end of its last line
+ * @param text the original bytes, without the last line terminator
  */
 record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Defect defect) {
-    /** What is odd about a row. */
+    /** An irregularity in a row's syntax or size. */
     enum Defect {
         NONE(Diagnostic.of("")),
         QUOTE_AS_TEXT(lenient("a quote that encloses no cell and is taken for text", "such rows")),
@@ -45,13 +45,13 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Defect 
             return diagnostic;
         }
 
-        /** Returns the remark on rows that only the lenient rules take. */
+        /** Returns the warning for rows that only the lenient rules take. */
         static Diagnostic lenient(String fact, String rows) {
             return new Diagnostic(
                     fact, "; --strict refuses " + rows, "; correct the file if that is wrong");
         }
 
-        /** Returns the remark on a quote that may be meant as text. */
+        /** Returns the warning for a quote that may be meant as text. */
         static Diagnostic ofQuotes(String fact, String effect) {
             return new Diagnostic(
                     fact,
@@ -60,7 +60,7 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Defect 
         }
     }
 
-    /** Whether it could not be cut into cells; it has none then. */
+    /** Returns whether the row could not be split. It then has no cells. */
     boolean isBroken() {
         return cells.isEmpty();
     }
@@ -85,7 +85,7 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Defect 
         return length == text.length;
     }
 
-    /** Its beginning, for a message. */
+    /** Returns the row's beginning, for a message. */
     String excerpt() {
         return DisplayText.text(new String(text, UTF_8));
     }
@@ -122,7 +122,7 @@ record CsvRow(long line, List<String> cells, BitSet quoted, byte[] text, Defect 
         return cell.getBytes(ISO_8859_1);
     }
 
-    /** A cell as text; what is no UTF-8 in it is replaced. */
+    /** Decodes a cell, and replaces invalid UTF-8. */
     static String text(String cell) {
         return isAscii(cell) ? cell : new String(bytes(cell), UTF_8);
     }

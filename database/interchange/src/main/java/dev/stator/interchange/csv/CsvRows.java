@@ -15,12 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a table of text into rows, leaving out blank ones. A row is read by RFC 4180 first. If that
+ * Splits a CSV file into rows, leaving out blank ones. A row is read by RFC 4180 first. If that
  * fails, its first line is read again with the offending quotes as text, and the next row begins on
  * the next line.
  *
- * <p>FastCSV, which writes tables, cannot do this: it keeps no original bytes of a row, and cannot
- * go back behind a broken one.
+ * <p>FastCSV, which writes the exports, cannot do this: it keeps no original bytes of a row, and
+ * cannot backtrack after a broken one.
  */
 final class CsvRows implements Closeable {
     /** As many columns as spreadsheets have. */
@@ -29,10 +29,10 @@ final class CsvRows implements Closeable {
     /** No byte is this separator, so each row is one cell. */
     static final char NO_SEPARATOR = '\uFFFF';
 
-    /** A quote that is not closed makes the reader look ahead in vain, by this much in all. */
+    /** Bounds the total lookahead that the reader wastes on unclosed quotes. */
     private static final long WASTED_BYTES_MAX = 16L * LookaheadBuffer.RECORD_BYTES_MAX;
 
-    /** A longer file may waste as many times its own length on top. */
+    /** Each byte that is consumed raises that bound by this much. */
     private static final int WASTE_PER_BYTE = 16;
 
     private static final int NOT_CLOSED = -1;
@@ -45,7 +45,7 @@ final class CsvRows implements Closeable {
     private InputStream oversize = InputStream.nullInputStream();
 
     /**
-     * What rows look like.
+     * The syntax of a file's rows.
      *
      * @param width the cells of a row below the header line; 0 if that is not known yet
      * @param isExported whether a program that quotes correctly has written the header
@@ -175,7 +175,10 @@ final class CsvRows implements Closeable {
         return brokenRow(Defect.TOO_MANY_CELLS, lineLength);
     }
 
-    /** Outside TSV, only a quoted word at the start of a cell is no attempt to quote the cell. */
+    /**
+     * Returns whether a cell's opening quote may be literal text: always in TSV, elsewhere only if
+     * the cell begins with a quoted word and goes on after it.
+     */
     private boolean mayBeText(String cell) {
         return separator == '\t' || (cell.indexOf('"', 1) > 0 && !cell.strip().endsWith("\""));
     }

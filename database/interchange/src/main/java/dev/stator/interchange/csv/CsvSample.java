@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The first rows of a table, cut at one separator.
+ * The first rows of a CSV file, split at one separator.
  *
  * @param isHinted whether the first line is Excel's {@code sep=;}, which is no row
  */
@@ -26,7 +26,7 @@ record CsvSample(char separator, List<CsvRow> rows, boolean isHinted) {
         return given == null ? SEPARATORS : List.of(given);
     }
 
-    /** Cuts the beginning of a table at the separator that suits it best. */
+    /** Splits the beginning of a file at the separator that fits best. */
     static CsvSample best(byte[] head, CsvOptions options) throws IOException {
         List<CsvSample> samples = new ArrayList<>();
         boolean followsHint = options.separator() == null && isHinted(head);
@@ -113,7 +113,10 @@ record CsvSample(char separator, List<CsvRow> rows, boolean isHinted) {
         return rows.stream().filter(row -> row.cells().size() == cells).count();
     }
 
-    /** Grows with the number of rows of the table's width, and with that width. */
+    /**
+     * Scores the separator. The score grows with the usual number of cells, and with the rows that
+     * have it.
+     */
     private long regularity(CsvOptions options) {
         int width =
                 options.columns().isEmpty() && !options.keys().isEmpty()

@@ -52,7 +52,7 @@ final class DecimalMark {
                 || COMMAS_BETWEEN_THOUSANDS.matcher(cell).matches();
     }
 
-    /** Takes away what stands between thousands for certain, and a typographic minus. */
+    /** Removes unambiguous thousands separators, and replaces a typographic minus. */
     private static String ungrouped(String written) {
         String cell = written.replace('\u2212', '-');
         for (int i = 0; i < cell.length(); i++) {
@@ -81,7 +81,10 @@ final class DecimalMark {
         }
     }
 
-    /** Whether nothing tells if 1.234 is more than a thousand. */
+    /**
+     * Returns whether no cell or option decides if the mark in 1.234 separates thousands or
+     * decimals.
+     */
     boolean isAmbiguous() {
         return isAmbiguous && !comma && !point && !givenComma;
     }
@@ -90,7 +93,10 @@ final class DecimalMark {
         return comma == point ? givenComma : comma;
     }
 
-    /** A number with a decimal point and nothing between thousands, as far as that is certain. */
+    /**
+     * Rewrites a number with a decimal point and without thousands separators, as far as that is
+     * unambiguous.
+     */
     String normalize(String written) throws CellType.BadCellException {
         if (written.length() > GROUPED_CHARS_MAX) {
             return written;

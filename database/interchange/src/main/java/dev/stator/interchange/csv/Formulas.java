@@ -1,9 +1,8 @@
 package dev.stator.interchange.csv;
 
 /**
- * Keeps text from being taken for a formula by a spreadsheet, which runs what begins with one of a
- * few characters. Such a cell gets an apostrophe before it, and so does one that begins with an
- * apostrophe; so the first one can be taken away again.
+ * Escapes cells that a spreadsheet would run as formulas, by prefixing an apostrophe. A cell that
+ * begins with an apostrophe gets one too, so the escaping is reversible.
  */
 final class Formulas {
     private static final String STARTS = "=+-@\t\r\n'\uFF1D\uFF0B\uFF0D\uFF20";
@@ -21,7 +20,10 @@ final class Formulas {
                 : escape(name);
     }
 
-    /** A null, in a column of whatever type. No text looks so: its apostrophe would be doubled. */
+    /**
+     * The cell for a null, in a column of any type. No text collides with it, since its apostrophe
+     * would be doubled.
+     */
     static final String NULL = "'null";
 
     static String unescape(String cell) {

@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a header says of one column.
+ * The name and type of one column in a header.
  *
  * @param name empty for a column without a name
  * @param type null exactly where the style is {@link Style#PLAIN}
  */
 record Heading(String name, @Nullable CellType type, Style style) {
-    /** How a header spells a column, which also tells how its cells are written. */
+    /** How a header spells a column, which also determines how its cells are written. */
     enum Style {
         /** {@code age}: spaces around cells mean nothing. */
         PLAIN,

@@ -20,9 +20,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a table of text as ImportTable reads them. Nothing is guessed: keys have the types of
+ * The rows of a CSV file as ImportTable reads them. Nothing is guessed: keys have the types of
  * their definitions, all other cells are strings, and an empty cell is an attribute that the item
- * lacks. Only a header with the types of {@code stator export} says otherwise.
+ * lacks. Only a header with the types of {@code stator export} overrides this.
  */
 public final class ImportCsvReader implements RecordReader {
     private final String file;
@@ -126,7 +126,10 @@ public final class ImportCsvReader implements RecordReader {
             return new Change.Put(item.toItem());
         }
 
-        /** Another delimiter, a title above the header and another spelling all end here. */
+        /**
+         * Fails if the key has no column. The usual causes are a wrong delimiter, a title above the
+         * header, or another spelling.
+         */
         private void requireColumn(String key) throws BadRecordException {
             for (Column column : columns) {
                 if (column.name().equals(key)) {

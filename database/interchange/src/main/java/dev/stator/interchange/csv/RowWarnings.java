@@ -4,7 +4,9 @@ import dev.stator.interchange.Diagnostic;
 import dev.stator.interchange.WarningSink;
 import java.util.function.Supplier;
 
-/** Counts the rows that have one peculiarity, and names the first of them. */
+/**
+ * Counts the rows that deserve one kind of warning, and reports only the first few individually.
+ */
 final class RowWarnings {
     private static final int NAMED_MAX = 5;
 

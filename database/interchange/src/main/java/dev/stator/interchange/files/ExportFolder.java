@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * The folder of an export as the service writes it ("DynamoDB table export output format",
- * developer guide). The data files may have been unpacked, or moved beside the manifests.
+ * developer guide). The data files may have been decompressed, or moved beside the manifests.
  *
  * <pre>
  * AWSDynamoDB/EXPORT-ID/manifest-summary.json    what was exported, and how many items
@@ -232,7 +232,7 @@ final class ExportFolder {
                 || text.startsWith(HexFormat.of().formatHex(sum));
     }
 
-    /** What the format prescribes; it guards against accidents only. */
+    /** The format prescribes MD5, which detects only accidental damage. */
     static MessageDigest md5() {
         try {
             return MessageDigest.getInstance("MD5");

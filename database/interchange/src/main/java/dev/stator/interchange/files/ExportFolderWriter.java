@@ -22,14 +22,10 @@ public final class ExportFolderWriter {
     private final Instant start;
     private final List<DataFile> files = new ArrayList<>();
 
-    /**
-     * What was exported.
-     *
-     * @param arn of the table
-     */
+    /** The exported table. */
     public record Table(String arn, String id) {}
 
-    /** Makes a folder for one export below another one. */
+    /** Creates the export's folder below {@code parent}. */
     public ExportFolderWriter(Path parent, Instant start, int random) throws IOException {
         this.start = start.truncatedTo(ChronoUnit.MILLIS);
         this.parent = parent;
@@ -38,7 +34,7 @@ public final class ExportFolderWriter {
         Files.createFile(parent.resolve(layout.startedKey()));
     }
 
-    /** Where it is. */
+    /** Returns the export's folder. */
     public Path folder() {
         return Objects.requireNonNull(parent.resolve(layout.startedKey()).getParent());
     }
@@ -79,7 +75,7 @@ public final class ExportFolderWriter {
         }
     }
 
-    /** Writes the manifests, after all files were closed: an export without them is none. */
+    /** Writes the manifests, which complete the export. All data files must be closed. */
     public synchronized void finish(Table table, Instant end) throws IOException {
         layout.writeManifests(
                 new ExportLayout.Summary(

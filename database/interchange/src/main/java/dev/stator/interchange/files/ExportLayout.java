@@ -55,9 +55,9 @@ public record ExportLayout(String folder, String name) {
     public record Increment(Instant from, String view) {}
 
     /**
-     * What the summary says besides the number of items.
+     * The summary manifest's content besides the number of items.
      *
-     * @param at the exported moment, or the end of the increment
+     * @param at the exported point in time, or the end of the increment
      */
     public record Summary(
             String tableArn,

@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 
 /** The entries of folders, and the small documents that describe them. */
 final class Folders {
-    /** Backups of editors, notes for people, and what jobs put beside their data. */
+    /**
+     * Matches files without items: editors' backups, documentation, and the markers that jobs leave
+     * beside their data.
+     */
     private static final Pattern NO_DATA =
             Pattern.compile(
                     ".*(~|\\.(bak|old|orig|tmp|swp|part|md|md5|crc|checksum))|#.*#|~\\$.*"

@@ -12,7 +12,7 @@ public enum Format {
     JSON,
     /** The text form of Amazon Ion. */
     ION,
-    /** A table of text, whatever separates its cells. */
+    /** Delimited text, with any separator. */
     CSV;
 
     /**
@@ -30,7 +30,7 @@ public enum Format {
         }
         int at = skipBlanks(head, first + 1);
         int second = at < head.length ? head[at] : ']';
-        // A column of a table may be called [id] or {id}.
+        // A CSV column may be called [id] or {id}.
         if (head[first] == '[' && (second == '{' || second == ']')) {
             return JSON;
         }

@@ -41,7 +41,7 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
             Pattern.compile(".*\\.[ct]sv(\\.gz)?", Pattern.CASE_INSENSITIVE);
 
     /**
-     * What is known of the file.
+     * The options for reading the file.
      *
      * @param format null to recognise it
      * @param encoding null to recognise it, see {@link TextFile}
@@ -92,10 +92,10 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     }
 
     /**
-     * Opens it.
+     * Opens the file.
      *
-     * @param warnings hears what was guessed or left out, now and while records are read
-     * @param bytesRead told how many bytes of the file have been read, again and again
+     * @param warnings receives what was guessed or skipped, now and while records are read
+     * @param bytesRead is called repeatedly with the number of the file's bytes that have been read
      */
     public RecordReader open(WarningSink warnings, LongConsumer bytesRead) throws IOException {
         InputStream in = text(bytesRead);
@@ -148,7 +148,10 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
         return TextFile.head(in, LookaheadBuffer.RECORD_BYTES_MAX + 1);
     }
 
-    /** No bytes are what JSON Lines and the service's data files have for an empty table. */
+    /**
+     * Fails if the file may not be empty. JSON Lines and the service's data files have no bytes for
+     * an empty table.
+     */
     private void checkEmpty(Consumer<String> warnings) throws IOException {
         if (COMPRESSED_NAME.matcher(path.toString()).matches()
                 && Files.isRegularFile(path)
@@ -189,7 +192,7 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
                 : format;
     }
 
-    /** A file that may have to be read several times, from the stream that is open already. */
+    /** Returns the stream that is already open first, and reopens the file for each later pass. */
     private final class Reopened implements CsvItemReader.Source {
         private final LongConsumer bytesRead;
         private @Nullable InputStream first;

@@ -26,7 +26,7 @@ public final class ItemFolder {
      * against its manifests by then.
      *
      * @param table chooses among the tables of a dynamodump
-     * @param warnings hears what is left out or could not be checked
+     * @param warnings receives what is left out or could not be checked
      */
     public static List<Path> dataFiles(Path folder, String table, WarningSink warnings)
             throws IOException {

@@ -1,4 +1,4 @@
-/** Files of any format: what they are is seen from what is in them. */
+/** Opens files and folders of items, and detects their format from their content. */
 @NullMarked
 package dev.stator.interchange.files;
 

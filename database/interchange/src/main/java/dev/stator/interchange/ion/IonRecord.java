@@ -38,7 +38,7 @@ import java.util.function.Function;
 record IonRecord(FilePosition position, byte[] text, byte[] symbols) implements ItemRecord {
     private static final IonReaderBuilder READERS = IonReaderBuilder.standard().immutable();
 
-    /** The levels of an item, and those around it. */
+    /** The nesting levels of an item, plus those of the structs around it. */
     private static final int NESTING_MAX = ValueRules.MAX_LEVELS + 4;
 
     /** Each value, and each character of a name, takes at least a byte of the 400 KB of an item. */
@@ -61,7 +61,9 @@ record IonRecord(FilePosition position, byte[] text, byte[] symbols) implements 
         return all;
     }
 
-    /** Returns whether a text is sound and has nothing but symbol tables and version markers. */
+    /**
+     * Returns whether a text is well-formed and has nothing but symbol tables and version markers.
+     */
     static boolean hasNoValue(byte[] text) {
         try (IonReader reader = open(text)) {
             return reader.next() == null;
@@ -170,7 +172,7 @@ record IonRecord(FilePosition position, byte[] text, byte[] symbols) implements 
             this.reader = reader;
         }
 
-        /** Reads the value at which the reader stands. */
+        /** Reads the value at the reader's position. */
         AttributeValue value() {
             count++;
             // An incremental record has two images and their keys.

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts Ion text into its structs, which follow one another or stand in a list. Each is parsed by
- * itself, so that a malformed one does not hide the next and keeps its text.
+ * Splits Ion text into its structs, which are at the top level or in a list. Each is parsed
+ * separately, so that a malformed one keeps its original text and does not hide the next.
  */
 public final class IonTextReader implements RecordReader {
     private static final String VERSION = "$ion_1_0";
@@ -115,7 +115,10 @@ public final class IonTextReader implements RecordReader {
         return record;
     }
 
-    /** Returns how many of the next bytes stand between structs; 0 where one begins. */
+    /**
+     * Returns the length of the whitespace, punctuation or comment at the position; 0 where a
+     * struct begins.
+     */
     private int separatorLength() throws IOException {
         int c = input.at(0);
         if (isSpace(c) || c == '[' || c == ']' || c == ',') {
@@ -159,8 +162,8 @@ public final class IonTextReader implements RecordReader {
     }
 
     /**
-     * Finds the end of a struct from its bytes in turn. What has no bracket ends with its line, and
-     * what is not closed ends before a line that begins with the dollar sign of a version marker.
+     * Scans bytes for the end of a struct. Text without a brace ends with its line. An unclosed
+     * struct ends before the next line that begins with the dollar sign of a version marker.
      */
     private static final class StructScanner implements IntPredicate {
         private enum State {
@@ -178,7 +181,7 @@ public final class IonTextReader implements RecordReader {
         private int quote;
         private int previous;
 
-        /** How many apostrophes that are not escaped end with the current byte. */
+        /** The number of consecutive unescaped apostrophes up to the current byte. */
         private int apostrophes;
 
         @Override

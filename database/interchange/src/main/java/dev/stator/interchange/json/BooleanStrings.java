@@ -3,7 +3,7 @@ package dev.stator.interchange.json;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The strings that the service takes for a truth value, in any case. */
+/** The strings that DynamoDB accepts as booleans, ignoring case. */
 public final class BooleanStrings {
     private BooleanStrings() {}
 

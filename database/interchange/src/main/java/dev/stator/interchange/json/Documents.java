@@ -21,10 +21,14 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
 /**
- * Reads any JSON as the attribute value that a plain document is: objects are maps, arrays lists.
+ * Parses any JSON into an untyped <em>document</em>: an attribute value in which objects are maps
+ * and arrays are lists.
  */
 public final class Documents {
-    /** Items have 32 levels; with the names of types between them, and a request around, twice. */
+    /**
+     * An item has up to 32 levels. DynamoDB JSON doubles that, and a request around the item adds
+     * more.
+     */
     static final int NESTING_MAX = 100;
 
     /** Each value takes at least a byte of the 400 KB of an item. */
@@ -54,7 +58,7 @@ public final class Documents {
         valuesLeft = valuesMax;
     }
 
-    /** The text is no JSON, or has a value that no attribute can have. */
+    /** Thrown if the text is not JSON, or has a value that no attribute can hold. */
     public static final class MalformedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -65,7 +69,7 @@ public final class Documents {
             this.offset = offset;
         }
 
-        /** The byte at which it was found. */
+        /** Returns the byte offset of the error. */
         public int offset() {
             return offset;
         }
@@ -133,7 +137,7 @@ public final class Documents {
         }
     }
 
-    /** The library's messages speak of its own classes and options. */
+    /** Rewords Jackson's error, whose message names its own classes and options. */
     private static String reasonOf(JacksonException failure, byte[] text, int offset) {
         if (failure instanceof StreamConstraintsException) {
             return "it is nested too deep, or a name or value is too long";

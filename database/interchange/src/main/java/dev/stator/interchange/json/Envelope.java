@@ -9,8 +9,8 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * An object that is no item and holds items in its arrays. It is recognised by all its members, in
- * any order; an object with the table's key is an item, whatever else it has.
+ * A JSON object that wraps arrays of items. It is recognised by all its members, in any order; an
+ * object with the table's key is an item, whatever else it has.
  */
 enum Envelope {
     /** The answer of a Scan or Query: {@code {"Items":[…],"Count":2}}. */
@@ -175,7 +175,7 @@ enum Envelope {
         };
     }
 
-    /** Whether a member of the envelope may hold data that a reader passes over. */
+    /** Whether a member of the envelope may hold data that a reader skips. */
     boolean isForeign(String member, int firstByte) {
         return !METADATA_MEMBERS.contains(member)
                 && switch (this) {

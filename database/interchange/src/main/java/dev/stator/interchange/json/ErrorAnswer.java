@@ -1,9 +1,9 @@
 package dev.stator.interchange.json;
 
 /**
- * What the body of an error tells. Either part may be empty.
+ * The type and message in the body of an error response. Either may be empty.
  *
- * @param type without its name space
+ * @param type the error's name without its namespace
  */
 public record ErrorAnswer(String type, String message) {
     public static ErrorAnswer of(byte[] body) {

@@ -20,7 +20,7 @@ import tools.jackson.core.json.JsonFactory;
  * can be changed, and may then hold what JSON does not allow.
  */
 public sealed interface Json {
-    /** Beyond what any answer holds. */
+    /** Longer than any name in a response. */
     int NAME_LENGTH_MAX = 1 << 20;
 
     /** Members in their order; a name may come twice. */
@@ -35,7 +35,7 @@ public sealed interface Json {
     /** A number, a name such as true, or anything else, as it is written. */
     record Raw(String literal) implements Json {}
 
-    /** Names of attributes may be longer than the library takes by itself. */
+    /** Raises Jackson's default limit on names, which attribute names may exceed. */
     JsonFactory FACTORY =
             JsonFactory.builder()
                     .streamReadConstraints(
@@ -162,7 +162,7 @@ public sealed interface Json {
         return list().stream().map(element -> element.at(pointer).text()).toList();
     }
 
-    /** Returns the item that an object of typed values is. */
+    /** Converts an object in DynamoDB JSON to an item. */
     default Item item() throws TypedValues.NotTypedException {
         if (document() instanceof AttributeValue.M(var attributes)) {
             return TypedValues.item(attributes);
@@ -170,7 +170,7 @@ public sealed interface Json {
         throw new TypedValues.NotTypedException("an item is no object");
     }
 
-    /** Returns the same in the form in which {@link Documents} reads files. */
+    /** Converts this value to an untyped document, as {@link Documents} reads them. */
     default AttributeValue document() {
         return switch (this) {
             case Obj(List<Member> members) -> {

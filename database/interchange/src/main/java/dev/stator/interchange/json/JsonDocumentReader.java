@@ -22,12 +22,16 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts items out of JSON by their brackets alone, so that a malformed one does not hide the next.
- * The text is a sequence of objects, also inside arrays. Each is an item or an {@link Envelope},
- * which may be of any size.
+ * Splits a JSON file into items by counting brackets, so that a malformed item does not hide the
+ * next.
+ *
+ * <p>The text is a sequence of objects, possibly inside arrays. Each is an item or an {@link
+ * Envelope}. An envelope may be of any size, so the reader streams through it, and keeps its open
+ * brackets in {@code path}. An item is expected where that path is empty, or ends in one of the
+ * envelope's item arrays. Any other value in such a position becomes a bad record.
  */
 public final class JsonDocumentReader implements RecordReader {
-    /** As many names of tables or members are remembered. */
+    /** The most names of tables or members that are remembered. */
     static final int TABLES_MAX = 10_000;
 
     private static final int NAME_BYTES_MAX = 2 << 10;
@@ -63,7 +67,7 @@ public final class JsonDocumentReader implements RecordReader {
     /**
      * @param in in UTF-8; closed with this reader
      * @param inFile is asked only if the file names another table before the target
-     * @param warnings hears what was left out, after the last record
+     * @param warnings receives what was left out, after the last record
      */
     public JsonDocumentReader(
             InputStream in,
@@ -124,7 +128,7 @@ public final class JsonDocumentReader implements RecordReader {
         }
     }
 
-    /** Consumes a record, which it returns, or a piece of what is around records. */
+    /** Consumes and returns a record, or consumes one token between records and returns null. */
     private @Nullable ItemRecord step(int c) throws IOException {
         boolean expectsItem = path.isEmpty() || envelope.holdsItems(path);
         if (c == ',' || c == ' ' || c == '\t' || c == '\n' || c == '\r') {
@@ -253,7 +257,7 @@ public final class JsonDocumentReader implements RecordReader {
         }
     }
 
-    /** Consumes what stands where an item should: an element of an array, or the rest of a line. */
+    /** Consumes a non-object where an item is expected: an array element, or the rest of a line. */
     private ItemRecord stray() throws IOException {
         FilePosition position = input.position();
         boolean isElement = outerArrays > 0 || !path.isEmpty();

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** One object on each line; empty lines are nothing. */
+/** Reads JSON Lines: one object on each line. Blank lines are skipped. */
 public final class JsonLinesReader implements RecordReader {
     private final LookaheadBuffer input;
     private final TypeOverrides types;

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * Reads the members of one object, for the generated {@code OperatorCallJson}. A null counts as
- * missing, and unknown members are passed over. A missing member that is required is a
+ * missing, and unknown members are ignored. A missing member that is required is a
  * ValidationException, and a wrong type a SerializationException.
  */
 @JsonApi(OperatorCall.class)
@@ -76,7 +76,7 @@ final class JsonMembers {
         return as(Json.Arr.class, json).elements().stream().map(reader).toList();
     }
 
-    /** In a map a null is no missing member, but a value of the wrong type. */
+    /** Reads a map. Here a null does not count as missing, but as a value of the wrong type. */
     static <T> SequencedMap<String, T> map(Json json, Function<Json, T> reader) {
         JsonMembers entries = of(json);
         if (entries.unread.size() < as(Json.Obj.class, json).members().size()) {

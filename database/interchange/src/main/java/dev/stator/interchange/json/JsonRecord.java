@@ -13,15 +13,10 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object of JSON that is an item, plain or with types, alone or in what other programs put
- * around it.
+ * An item in plain or DynamoDB JSON, alone or in a wrapper.
  *
  * <table>
- * <caption>What is around items</caption>
- * <tr><td>{@code {"Item":{…}}}</td><td>a line of the service's full export</td></tr>
- * <tr><td>{@code {"Metadata":…,"Keys":{…},"NewImage":{…}}}</td><td>of its incremental one</td></tr>
- * <tr><td>{@code {"PutRequest":{"Item":{…}}}}</td><td>a request of BatchWriteItem</td></tr>
- * <tr><td>{@code {"DeleteRequest":{"Key":{…}}}}</td><td>another one</td></tr>
+ *  <caption>Wrappers</caption> <tr><td>{@code {"Item":{…}}}</td><td>a line of the service's full export</td></tr> <tr><td>{@code {"Metadata":…,"Keys":{…},"NewImage":{…}}}</td><td>a line of an incremental export</td></tr> <tr><td>{@code {"PutRequest":{"Item":{…}}}}</td><td>a put of BatchWriteItem</td></tr> <tr><td>{@code {"DeleteRequest":{"Key":{…}}}}</td><td>a delete of BatchWriteItem</td></tr>
  * </table>
  */
 public record JsonRecord(FilePosition position, byte[] text, TypeOverrides types)

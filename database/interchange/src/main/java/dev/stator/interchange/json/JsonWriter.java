@@ -13,7 +13,7 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 
-/** Writes items as JSON with types: what the API takes, and what holds every value. */
+/** Writes items as DynamoDB JSON, the API's format, which can represent every value. */
 public final class JsonWriter {
     private static final JsonFactory FACTORY =
             JsonFactory.builder()

@@ -3,8 +3,8 @@ package dev.stator.interchange.json;
 import java.util.function.IntPredicate;
 
 /**
- * Finds the end of an object by its brackets alone, from its bytes in turn. A malformed object has
- * lost count of its brackets; it ends where a line begins another object that is not indented
+ * Scans bytes for the end of a JSON object, by counting brackets. In a malformed object the count
+ * is unreliable. Such an object ends where a line begins another object that is not indented
  * further.
  */
 final class ObjectScanner implements IntPredicate {

@@ -35,7 +35,7 @@ final class TableFilter {
             return true;
         }
         if (!chosen.equals(target)) {
-            // Of a pipe, only the beginning could be searched for names.
+            // This happens with a pipe, where only the beginning could be searched for table names.
             throw several(chosen + ", " + DisplayText.text(table));
         }
         if (skipped.size() < JsonDocumentReader.TABLES_MAX) {

@@ -9,13 +9,13 @@ import java.util.SequencedMap;
 import java.util.Set;
 
 /**
- * Attributes of plain items that are to have another type than their JSON says.
+ * Overrides the types of attributes in plain JSON.
  *
  * @param asText numbers that are kept as they are written, such as those of more than 38 digits
- * @param asNumbers text that is a number
+ * @param asNumbers strings that are parsed as numbers
  */
 public record TypeOverrides(Set<String> asText, Set<String> asNumbers) {
-    /** All as JSON says. */
+    /** Overrides no type. */
     public static final TypeOverrides NONE = new TypeOverrides(Set.of(), Set.of());
 
     Item item(SequencedMap<String, AttributeValue> members) throws TypedValues.NotTypedException {

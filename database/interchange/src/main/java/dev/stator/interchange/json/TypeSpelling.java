@@ -9,7 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the type in a typed value as programs write it that serialise the classes of an SDK.
+ * Finds a value's type in the variants of DynamoDB JSON that result from serialising an SDK's
+ * classes.
  *
  * <ul>
  *   <li>Data Pipeline, the EMR connector and Java change the case: {@code {"bOOL":true}}, {@code

@@ -13,11 +13,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** Documents that are values with their types, as in {@code {"N":"1"}}. */
+/** Converts documents in DynamoDB JSON, such as {@code {"N":"1"}}, to attribute values. */
 public final class TypedValues {
     private TypedValues() {}
 
-    /** What has the form of a typed value is none. */
+    /** Thrown if a document is not valid DynamoDB JSON. */
     public static final class NotTypedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -27,8 +27,8 @@ public final class TypedValues {
     }
 
     /**
-     * Whether an object is an item with types. A plain item is never taken for one: it has a key,
-     * which is a string or a number, and no object.
+     * Returns whether an object is an item in DynamoDB JSON. A plain item never matches, since its
+     * key attribute is a string or a number, not an object.
      */
     static boolean isTypedItem(Map<String, AttributeValue> attributes) {
         boolean some = false;
@@ -53,7 +53,7 @@ public final class TypedValues {
                 && TypeSpelling.TYPES.contains(entries.firstEntry().getKey());
     }
 
-    /** The item that those attributes are with their types. */
+    /** Converts attributes in DynamoDB JSON to an item. */
     public static Item item(Map<String, AttributeValue> attributes) throws NotTypedException {
         return entries(attributes).toItem();
     }
@@ -71,7 +71,7 @@ public final class TypedValues {
         return entries;
     }
 
-    /** The value that a document is with its type. */
+    /** Converts one value in DynamoDB JSON. */
     public static AttributeValue value(AttributeValue typed) throws NotTypedException {
         Map.Entry<String, AttributeValue> resolved =
                 typed instanceof AttributeValue.M(var entries)
@@ -93,7 +93,7 @@ public final class TypedValues {
                 : "there is no type " + entries.firstEntry().getKey();
     }
 
-    /** The value of a type whose content is a document, such as the array of a set. */
+    /** Converts the content of a typed value, such as the array of a set. */
     public static AttributeValue value(String type, AttributeValue content)
             throws NotTypedException {
         return switch (type) {
@@ -149,7 +149,7 @@ public final class TypedValues {
         throw new NotTypedException(type + " holds strings");
     }
 
-    /** A number that is written as one, and not as a string, is as good. */
+    /** Accepts a JSON number as well as the API's string. */
     private static DecimalNumber number(String type, AttributeValue content)
             throws NotTypedException {
         return content instanceof AttributeValue.N(DecimalNumber number)

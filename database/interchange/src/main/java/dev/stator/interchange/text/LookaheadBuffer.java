@@ -8,8 +8,12 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * The bytes of a text from the current position on. A reader looks ahead as far as one record may
- * reach, then consumes what it has understood. Owned by one thread.
+ * Buffers a text for a reader that splits it into records, and tracks the line and column. Owned by
+ * one thread.
+ *
+ * <p>The reader peeks ahead to find a record's end, copies the record, and then advances past it.
+ * The buffer never exceeds {@link #RECORD_BYTES_MAX}. A longer record can only be streamed or
+ * skipped.
  */
 public final class LookaheadBuffer implements Closeable {
     /** An item of 400 KB takes six times as much where every byte is written as an escape. */
@@ -33,11 +37,11 @@ public final class LookaheadBuffer implements Closeable {
     private long column = 1;
     private boolean isAfterReturn;
 
-    /** The rest of a record that was too long to hold; it is skipped unless somebody reads it. */
+    /** The rest of a record that was too long to hold; it is skipped unless the caller reads it. */
     private InputStream oversize = InputStream.nullInputStream();
 
     /**
-     * @param in in UTF-8; closed with this window
+     * @param in in UTF-8; closed with this buffer
      */
     public LookaheadBuffer(InputStream in, String file) {
         this.in = in;
@@ -116,7 +120,7 @@ public final class LookaheadBuffer implements Closeable {
 
     /**
      * Streams a record that is too long to hold. The reader calls {@link #skipOversize} before it
-     * looks at the window again.
+     * uses the buffer again.
      */
     public InputStream streamOversize(IntPredicate isPart) {
         oversize = new OversizeStream(isPart);

@@ -16,31 +16,31 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a file as UTF-8 text without a byte-order mark. Packed by gzip and the encodings of Unicode
- * are recognised by their first bytes. Where a file marks nothing it is taken as UTF-8, and whoever
- * reads it finds out if it is not: code pages are not guessed.
+ * Opens a file as UTF-8 text without a byte-order mark. Gzip and the Unicode encodings are detected
+ * from the first bytes. Any other file is assumed to be UTF-8, and its reader reports invalid
+ * bytes. Code pages are not guessed.
  */
 public final class TextFile {
-    /** As much of the beginning as is looked at to recognise a format. */
+    /** The length of the prefix from which a format is detected. */
     public static final int HEAD_BYTES = 1 << 20;
 
     private static final int BUFFER_BYTES = 128 << 10;
 
     private static final int TAR_MAGIC_OFFSET = 257;
 
-    /** So many bytes tell the files that are no text. */
+    /** The length of the prefix that identifies an unsupported binary format. */
     private static final int SIGNATURE_BYTES = TAR_MAGIC_OFFSET + 5;
 
     private static final int[] ZSTD = {0x28, 0xB5, 0x2F, 0xFD};
     private static final int SHOWN_CHARS = 10;
     private static final char REPLACEMENT = '\uFFFD';
 
-    /** Stands for any byte in the beginning of a file. */
+    /** Matches any byte in a signature. */
     private static final int ANY = -1;
 
     private TextFile() {}
 
-    /** What other files begin with, and what to do about it. */
+    /** The first bytes of an unsupported format, and the error message for it. */
     private record Signature(int[] start, String what) {}
 
     private record Encoding(Charset charset, int bomBytes) {}
@@ -65,10 +65,10 @@ public final class TextFile {
     };
 
     /**
-     * Opens it.
+     * Opens a file.
      *
      * @param encoding null to recognise it
-     * @param bytesRead told how many bytes of the file have been read, again and again
+     * @param bytesRead is called repeatedly with the number of the file's bytes that have been read
      * @return a stream whose first {@link #HEAD_BYTES} can be marked and read again
      */
     public static InputStream open(Path file, @Nullable Charset encoding, LongConsumer bytesRead)
@@ -97,7 +97,7 @@ public final class TextFile {
     /**
      * Returns the text of an object of ImportTable, which must be UTF-8, without a byte-order mark.
      *
-     * @param compression as the request has named it; the stream is behind that
+     * @param compression the request's compression type; the stream is already decompressed
      */
     public static InputStream ofImport(InputStream plain, String compression) throws IOException {
         InputStream in = new BufferedInputStream(plain);
@@ -153,7 +153,7 @@ public final class TextFile {
         }
     }
 
-    /** The beginning of a stream, which stays to be read. */
+    /** Returns the first bytes of a stream without consuming them. */
     public static byte[] head(InputStream in, int length) throws IOException {
         in.mark(length);
         byte[] head = in.readNBytes(length);
@@ -212,10 +212,7 @@ public final class TextFile {
         return true;
     }
 
-    /**
-     * What to do about bytes that are no UTF-8, with the text as it would be in the code page that
-     * is the likeliest.
-     */
+    /** Returns the error for invalid UTF-8, with an excerpt in the most likely encoding. */
     public static Diagnostic notUtf8(byte[] text) {
         String utf8 = new String(text, UTF_8);
         if (utf8.chars().anyMatch(c -> c >= 0x80 && c != REPLACEMENT)) {

@@ -13,7 +13,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 
-/** Text of some encoding as UTF-8. Ends at bytes that the encoding does not have. */
+/**
+ * Converts text from another encoding to UTF-8. Fails at bytes that are invalid in that encoding.
+ */
 final class TranscodingStream extends InputStream {
     private static final int BUFFER_CHARS = 32 << 10;
 

@@ -1,4 +1,4 @@
-/** Files as text: unpacked, and in UTF-8 whatever they were saved in. */
+/** Opens files as UTF-8 text, decompressing and transcoding them as needed. */
 @NullMarked
 package dev.stator.interchange.text;
 

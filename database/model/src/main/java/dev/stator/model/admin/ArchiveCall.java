@@ -10,13 +10,13 @@ import java.util.Optional;
 
 /** The calls about the archive and its losses. */
 public sealed interface ArchiveCall<A> extends OperatorCall<A> {
-    /** The count of wanted bases stops here. */
+    /** The highest count of wanted full copies that is reported. */
     int WANTED_FULL_COPIES_MAX = 10_000;
 
     /**
-     * @param checkObjects whether the archivist is to check all objects now
+     * @param checkObjects whether the archiver is to check all objects now
      * @param startAfter the {@code lastTable} of the page before, or zero for the first page. A
-     *     caller that knows no pages gets as many tables as fit into a message
+     *     caller that omits it gets as many tables as fit into a message
      */
     @Tag(
             value = {32, 171},
@@ -33,9 +33,9 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     }
 
     /**
-     * @param now on the archivist's clock
-     * @param archivist empty until it has reported
-     * @param losses earlier releases do not look for them
+     * @param now on the archiver's clock
+     * @param archivist empty until the archiver has reported
+     * @param losses empty from earlier releases, which do not look for them
      * @param lastTable where the next page of tables begins; empty on the last one
      */
     record Archive(
@@ -66,7 +66,7 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
                     Optional.empty());
         }
 
-        /** Returns why the archivist fails. */
+        /** Returns why the archiver fails. */
         public Optional<String> error() {
             return archivist.flatMap(ArchivistStatus::error);
         }
@@ -78,11 +78,11 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     }
 
     enum ArchiveState {
-        /** None is configured. */
+        /** No archive is configured. */
         NONE,
         /** No table has needed it yet. */
         UNUSED,
-        /** The archivist has not read the manifest yet. */
+        /** The archiver has not read the manifest yet. */
         OPENING,
         OPEN
     }
@@ -117,7 +117,7 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     record RestoreWindow(Instant earliest, Instant latest, long lagSeconds, List<Gap> gaps) {}
 
     /**
-     * @param to empty until a new base snapshot ends the gap
+     * @param to empty until a new full copy ends the gap
      */
     record Gap(Instant from, Optional<Instant> to) {}
 
@@ -135,13 +135,13 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
     /**
      * What the cluster has promised to restore, and cannot.
      *
-     * @param lostWindows the number of tables whose windows have lost moments
+     * @param lostWindows the number of tables whose recovery windows have lost points in time
      * @param losses only the first ones: the deletions that wait, and then the kinds in their order
      */
     record Losses(long lostBackups, long lostWindows, long shortBackups, List<Loss> losses) {}
 
     /**
-     * One backup, or the lost moments of one table.
+     * One backup, or the lost points in time of one table.
      *
      * @param id names it when an operator accepts the loss
      * @param detail a sentence for operators that says what is lost, and why
@@ -153,9 +153,9 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
             Optional<String> table,
             String detail) {
         /**
-         * Begins the id of a system backup for which a deleted table keeps its items. It has the
-         * kind of a short backup, which earlier releases show, and leave out of {@code accept-loss
-         * --all}. It is not counted as one.
+         * The prefix of the id of a system backup for which a deleted table keeps its items. Such a
+         * loss has the kind of a short backup, because earlier releases show that kind and leave it
+         * out of {@code accept-loss --all}. It is not counted as a short backup.
          */
         public static final String DELETION = "deletion-";
 
@@ -169,7 +169,7 @@ public sealed interface ArchiveCall<A> extends OperatorCall<A> {
         BACKUP,
         @Tag(1)
         WINDOW,
-        /** It lacks its last writes but can be restored, so there is nothing to accept. */
+        /** The backup lacks its last writes but can be restored, so there is nothing to accept. */
         @Tag(2)
         SHORT_BACKUP
     }

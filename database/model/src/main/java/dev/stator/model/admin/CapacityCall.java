@@ -9,7 +9,7 @@ import java.util.SequencedMap;
 /** The calls about consumed capacity and its limits. */
 public sealed interface CapacityCall<A> extends OperatorCall<A> {
     /**
-     * Asks what tables have consumed and were refused lately.
+     * Asks for the tables' recently consumed and throttled capacity.
      *
      * @param seconds how far back
      * @param limit the most tables and indexes in the answer
@@ -27,7 +27,7 @@ public sealed interface CapacityCall<A> extends OperatorCall<A> {
      * The sums over all routers that have answered.
      *
      * @param resources the most throttled first, then by consumption
-     * @param more whether the call's limit has cut the list
+     * @param more whether the call's limit has truncated the list
      */
     record Capacity(
             double seconds, List<Resource> resources, boolean more, List<CountedNode> nodes) {}

@@ -29,11 +29,14 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
         public static final int LIMIT_MAX = 200;
     }
 
-    /** Gives up a lost backup or window for good. Its answer counts the losses that remain. */
+    /**
+     * Gives up a lost backup or recovery window for good. Its answer counts the losses that remain.
+     */
     @Tag(value = 2, since = 10)
     record AcceptLoss(String id) implements AboutBackups<LossListing> {
         /**
-         * Says that the clocks are right now, so that the archive gives up the later times it has.
+         * Confirms that the clocks are now correct, so that the archive drops its restore points in
+         * the future.
          */
         public static final AcceptLoss FUTURE = new AcceptLoss("future-restore-points");
     }
@@ -48,7 +51,7 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
     }
 
     /**
-     * Asks whether one place has all that the cluster needs of its archive.
+     * Asks whether one location has all that the cluster needs of its archive.
      *
      * @param place a directory's absolute path, or a bucket with " at " and its endpoint, if any
      * @param run a random number. Its first call begins a check, and later ones ask for the result
@@ -57,7 +60,7 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
     record CheckArchive(String place, int run) implements ControlCall<ArchiveChecked> {}
 
     /**
-     * @param problems the first reasons why the place is not enough
+     * @param problems the first reasons why the location is not enough
      * @param unknown the first reasons why that is not known yet
      * @param reading whether objects are being read without errors, which may take hours
      */
@@ -78,7 +81,7 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
         }
     }
 
-    /** Asks what an operator should know, although it leaves the cluster healthy. */
+    /** Asks for the warnings that do not make the cluster unhealthy. */
     @Tag(value = 160, since = 10)
     record ListRemarks() implements ControlCall<Remarks> {}
 
@@ -89,11 +92,11 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
         }
     }
 
-    /** Asks what has become of nodes and groups. */
+    /** Asks for the event log of nodes and groups. */
     @Tag(value = 16, since = 4)
     record ListEvents() implements ControlCall<Events> {}
 
-    /** The latest comes last. */
+    /** The events, oldest first. */
     @Tag(value = 12, since = 4)
     record Events(List<ListedEvent> events) implements Answer {
         public Events {

@@ -1,13 +1,16 @@
 package dev.stator.model.admin;
 
 /**
- * Tells apart errors of one type, as the member {@code Reason} of the error of an operator's call.
+ * Distinguishes errors of the same type. It is the member {@code Reason} in the error of an
+ * operator's call.
  */
 public enum ErrorReason {
-    /** The node has waited in vain for the control plane, which needs a quorum to answer. */
+    /** The node has timed out waiting for the control plane, which needs a quorum to answer. */
     NO_QUORUM,
     /** The call needs a feature level that is not in force. */
     FEATURE_LEVEL,
-    /** The type says all. Only servers up to feature level 9 send no reason. */
+    /**
+     * The error's type needs no further reason. Only servers up to feature level 9 send no reason.
+     */
     OTHER
 }

@@ -4,7 +4,7 @@ package dev.stator.model.admin;
  * A call whose record the router sends to auto-admin. It has a tag, and states its feature level.
  *
  * <p>Unless it is a {@link ControlCall}, auto-admin answers with what it stores or measures, and
- * the router makes the call's answer from that.
+ * the router builds the call's answer from that.
  */
 public sealed interface ForwardedCall
         permits ControlCall,

@@ -9,7 +9,7 @@ import java.util.Optional;
 public sealed interface GroupCall<A> extends OperatorCall<A> {
     record ListGroups(Optional<String> startAfter) implements GroupCall<Groups> {}
 
-    /** Groups as their nodes have told during this call. */
+    /** Groups as their nodes have reported them during this call. */
     record Groups(List<Group> groups, Optional<String> lastGroup) {}
 
     /**
@@ -19,8 +19,9 @@ public sealed interface GroupCall<A> extends OperatorCall<A> {
     record Group(String group, String table, String leader, List<Replica> members) {}
 
     /**
-     * @param missingEntries of the log; at least one for a member that does not follow the log
-     * @param state the first releases do not tell it
+     * @param missingEntries the log entries that it lacks; at least one for a member that does not
+     *     follow the log
+     * @param state empty from the first releases
      */
     record Replica(
             String node,

@@ -15,7 +15,7 @@ public sealed interface JobCall<A> extends OperatorCall<A> {
     @Tag(value = 45, since = 9)
     record CancelJob(long job) implements JobCall<Jobs>, ForwardedCall.AboutJobs {}
 
-    /** The oldest comes first. */
+    /** The jobs, oldest first. */
     record Jobs(List<Job> jobs) {}
 
     /**
@@ -81,7 +81,7 @@ public sealed interface JobCall<A> extends OperatorCall<A> {
     /**
      * Asks for the plan of a lost cluster's archive.
      *
-     * @param run a random number of each command; another one has the archive read anew
+     * @param run a random number of each command; a new number causes the archive to be read again
      * @param first the number of the page's first entry
      * @param begin the keys of the entries that are to be restored now
      */
@@ -93,9 +93,9 @@ public sealed interface JobCall<A> extends OperatorCall<A> {
             implements JobCall<PlanProgress> {}
 
     /**
-     * @param cluster empty for the only other cluster of the place
+     * @param cluster empty for the only other cluster at the location
      * @param epoch empty for the one that was written last
-     * @param restoreDateTime in seconds since 1970; empty for the latest moment that is whole
+     * @param restoreDateTime in seconds since 1970; empty for the latest intact point in time
      * @param tables each a name or ACCOUNT/NAME; none for all tables
      * @param checkObjects whether every object is read before the plan is made
      */
@@ -107,7 +107,7 @@ public sealed interface JobCall<A> extends OperatorCall<A> {
             @Default("[]") List<String> tables,
             @Default("true") boolean checkObjects) {}
 
-    /** Has either how far the archive is read, or a page of the plan. */
+    /** Holds either the progress of reading the archive, or a page of the plan. */
     record PlanProgress(Optional<String> reading, @Inline Optional<PlanPage> page) {}
 
     /**
@@ -127,7 +127,7 @@ public sealed interface JobCall<A> extends OperatorCall<A> {
     /**
      * A table or a backup of the lost cluster.
      *
-     * @param latest a table's latest moment in the archive, or a backup's moment
+     * @param latest a table's latest point in time in the archive, or a backup's point in time
      */
     record PlanEntry(
             String key,

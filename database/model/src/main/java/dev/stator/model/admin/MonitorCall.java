@@ -35,8 +35,8 @@ public sealed interface MonitorCall<A> extends OperatorCall<A> {
             implements MonitorCall<Availability> {}
 
     /**
-     * @param leaderlessSeconds the part of the silence that is due to partitions without a leader;
-     *     earlier releases do not measure it
+     * @param leaderlessSeconds the part of the outage time that is due to partitions without a
+     *     leader; earlier releases do not measure it
      */
     record Availability(
             long from,
@@ -72,7 +72,9 @@ public sealed interface MonitorCall<A> extends OperatorCall<A> {
     record MeasuredSubject(String account, String name, @Inline Tallies tallies) {}
 
     /**
-     * @param cause only that of a single node has one
+     * An outage.
+     *
+     * @param cause present only for the outage of a single node
      */
     record Silence(BigDecimal from, BigDecimal to, Optional<String> cause) {}
 

@@ -9,11 +9,11 @@ import java.util.Optional;
 /** The calls that list and change the nodes of a cluster. */
 public sealed interface NodeCall<A> extends OperatorCall<A> {
     /**
-     * @param withoutControlPlane asks only whom the node hears, which needs no quorum
+     * @param withoutControlPlane asks only which nodes this node reaches, which needs no quorum
      */
     record ListNodes(@Default("false") boolean withoutControlPlane) implements NodeCall<Nodes> {}
 
-    /** Lets a node lose its replicas to others, or get some again. */
+    /** Starts or stops moving a node's replicas to other nodes. */
     @Tag(value = 12, since = 3)
     record DrainNode(String nodeName, @Default("true") boolean drain)
             implements NodeCall<Nodes>, ForwardedCall.AboutNodes {}
@@ -32,9 +32,9 @@ public sealed interface NodeCall<A> extends OperatorCall<A> {
     record Nodes(List<ListedNode> nodes, Optional<String> heardBy) {}
 
     /**
-     * @param replicas that it has, or is to have
-     * @param leads of so many groups
-     * @param answers whether it has answered during this call; the first releases do not tell that
+     * @param replicas how many replicas it has, or is to have
+     * @param leads how many groups it leads
+     * @param answers whether it has answered during this call; empty from the first releases
      */
     record ListedNode(
             String name,
@@ -55,16 +55,16 @@ public sealed interface NodeCall<A> extends OperatorCall<A> {
 
     enum NodeState {
         ACTIVE,
-        /** It answers nothing. */
+        /** The node is down. */
         AWAY,
-        /** It loses its replicas to others. */
+        /** The node's replicas are moving to other nodes. */
         DRAINING,
-        /** It has none left, and can be shut down. */
+        /** The node has no replica left, and can be shut down. */
         DRAINED
     }
 
     record Disk(long freeBytes, long diskBytes) {}
 
-    /** What a node has said of its own replicas. */
+    /** The counts of intact and damaged replicas that a node has reported. */
     record CountedReplicas(long wholeReplicas, long damagedReplicas) {}
 }

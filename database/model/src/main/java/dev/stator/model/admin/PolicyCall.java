@@ -28,8 +28,8 @@ public sealed interface PolicyCall<A> extends OperatorCall<A> {
             implements PolicyCall<AccessExplanation> {}
 
     /**
-     * @param error with which the request ends before it has an effect: a denial, or a fault of its
-     *     own. Later actions are then missing, unless it is a denial
+     * @param error the error that ends the request before it has an effect: a denial, or a problem
+     *     in the request. Later actions are then missing, unless it is a denial
      */
     record AccessExplanation(
             String principalArn, List<ExplainedAction> actions, Optional<String> error) {}

@@ -62,7 +62,7 @@ public sealed interface RegionCall<A> extends OperatorCall<A> {
     record MissingWrites(List<MissingWrite> writes, Optional<String> next) {}
 
     /**
-     * What only the removed region has of a key.
+     * A write that only the removed region has.
      *
      * @param key by the names of its attributes, with binary values in Base64
      * @param written by that region's clock; empty for a delete of which it has no trace
@@ -78,7 +78,7 @@ public sealed interface RegionCall<A> extends OperatorCall<A> {
         WINS,
         /** A later write has replaced it. */
         LOSES,
-        /** The tombstones or versions that would tell are gone. */
+        /** The tombstones or versions that could decide this are gone. */
         UNDECIDED
     }
 }

@@ -35,7 +35,7 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
     /**
      * A table that has become regional, and waits for an operator to accept that.
      *
-     * @param endedBy the region that has told of a removal
+     * @param endedBy the region that has reported a removal
      * @param incomplete whether it was still being filled, and so is closed
      */
     record EndedTable(String account, String table, Optional<String> endedBy, boolean incomplete) {
@@ -93,14 +93,17 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
      * The replication between this region and another.
      *
      * @param cause why it does not work
-     * @param latencyMillis the age of the oldest write that the peer has not acknowledged
+     * @param latencyMillis the age of the oldest write that the remote region has not acknowledged
      * @param pendingRecords an estimate from sequence numbers, which also count other entries
-     * @param arrivedUpTo the peer has all writes that were acknowledged here before this time
-     * @param receivedUpTo this region has all writes that the peer acknowledged before this time
-     * @param round the peer's, if it has answered
-     * @param verified when this region last finished comparing its items with the peer's
-     * @param findingCount all differences that this region has found in the peer
-     * @param peerFindingCount all that the peer has found in any region; it has their evidence
+     * @param arrivedUpTo the remote region has all writes that were acknowledged here before this
+     *     time
+     * @param receivedUpTo this region has all writes that the remote region acknowledged before
+     *     this time
+     * @param round the remote region's, if it has answered
+     * @param verified when this region last finished comparing its items with the remote region's
+     * @param findingCount all differences that this region has found in the remote region
+     * @param peerFindingCount all that the remote region has found in any region; it has their
+     *     evidence
      * @param findings the latest of this region's
      */
     @Withers
@@ -119,10 +122,10 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
             List<Finding> findings,
             @Inline Lag lag)
             implements ReplicationCallPeerRegionWithers {
-        /** A peer is behind once a write waits for it this long. */
+        /** A remote region is behind once a write has waited this long for it. */
         public static final long BEHIND_MILLIS = 60_000;
 
-        /** Returns whether the writes reach the peer, but late. */
+        /** Returns whether the writes reach the remote region, but late. */
         public boolean isBehind() {
             return state.isWorking() && state != State.SEEDING && latencyMillis > BEHIND_MILLIS;
         }
@@ -146,10 +149,11 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
     }
 
     /**
-     * How far this region is behind a peer. It is worked out for each answer, and never stored.
+     * How far this region is behind a remote region. It is computed for each answer, and never
+     * stored.
      *
-     * @param stalenessMillis the age of the oldest write of the peer that it may lack; empty while
-     *     this replica is being filled, or a new peer has not answered
+     * @param stalenessMillis the age of the oldest write of the remote region that it may lack;
+     *     empty while this replica is being filled, or a new remote region has not answered
      * @param stale whether that is far above what it is with a working link
      * @param caughtUp whether the link works, the staleness is normal, and all writes from before
      *     the last outage are here
@@ -162,10 +166,10 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
     }
 
     /**
-     * A key for which the peer lacked what this region had.
+     * A key for which the remote region lacked what this region had.
      *
-     * @param key its attributes, cut to a bounded length
-     * @param peer empty if the peer had neither an item nor a tombstone
+     * @param key its attributes, truncated to a bounded length
+     * @param peer empty if the remote region had neither an item nor a tombstone
      */
     record Finding(Instant found, String key, Copy local, Optional<Copy> peer) {
         public String describe() {
@@ -190,25 +194,25 @@ public sealed interface ReplicationCall<A> extends OperatorCall<A> {
     }
 
     enum State {
-        /** The peer or the partitions of the table are not ready yet. */
+        /** The remote region or the partitions of the table are not ready yet. */
         @Tag(1)
         STARTING,
         @Tag(2)
         SEEDING,
-        /** A pass brings the peer writes that the stream cannot. */
+        /** A pass sends the writes that the stream cannot supply. */
         @Tag(3)
         CATCHING_UP,
         @Tag(4)
         ACTIVE,
         @Tag(5)
         UNREACHABLE,
-        /** The peer has no such replica. */
+        /** The remote region has no such replica. */
         @Tag(6)
         MISSING,
         /** One of the two regions was restored from old copies, or this one is a second cluster. */
         @Tag(7)
         REFUSED,
-        /** The peer answers, but reads here or writes there fail. */
+        /** The remote region answers, but reads here or writes there fail. */
         @Tag(8)
         FAILING,
         /** No process replicates the table. */

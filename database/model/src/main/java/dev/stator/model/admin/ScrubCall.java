@@ -23,9 +23,9 @@ public sealed interface ScrubCall<A> extends OperatorCall<A> {
     }
 
     /**
-     * The scrubs of one page of groups, as their nodes have told during this call.
+     * The scrubs of one page of groups, as their nodes have reported them during this call.
      *
-     * @param on whether a node has said that the feature level of the scrub is in force
+     * @param on whether a node has reported that the feature level of the scrub is in force
      */
     record Scrubs(
             boolean on,

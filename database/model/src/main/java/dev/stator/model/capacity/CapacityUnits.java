@@ -4,17 +4,18 @@ import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Units for sizes. Units are multiples of one half, which a double holds and adds exactly.
+ * Converts sizes to capacity units. Units are multiples of one half, which a double holds and adds
+ * exactly.
  *
  * <ul>
  *   <li>A read of one item, or of none, is charged by the item's size.
  *   <li>Query and Scan add up the sizes of all items they evaluated, before filter and projection,
- *       and are charged once for the sum in each partition that they looked into, empty ones
- *       included; BatchGetItem is charged for each item.
+ *       and are charged once for the sum in each partition that they read, empty ones included;
+ *       BatchGetItem is charged for each item.
  *   <li>A write is charged by the larger of the item before and after it, a refused condition by
  *       the item it was checked on, a ConditionCheck of a transaction like a transactional write.
- *   <li>The repetition of a transaction that was done before is charged as a transactional read of
- *       the larger image.
+ *   <li>The retry of a completed transaction is charged as a transactional read of the larger
+ *       image.
  * </ul>
  */
 public final class CapacityUnits {
@@ -25,24 +26,27 @@ public final class CapacityUnits {
     public static final int VECTOR_BYTES_MIN = 1_024;
 
     /**
-     * So many searched bytes are throttled as one that is read. A partition's 3,000 read units are
-     * then the 1 GB a second that the service allows.
+     * Throttling counts this many searched bytes as one byte read. A partition's 3,000 read units
+     * are then the 1 GB a second that the service allows.
      */
     public static final int SEARCHED_BYTES_PER_READ_BYTE = 40;
 
     private CapacityUnits() {}
 
-    /** Read units for so many bytes of items; at least those of one block. */
+    /** Returns the read units for items of this total size; at least those of one block. */
     public static double read(long sizeBytes, ReadKind kind) {
         return readBlocks(sizeBytes) * kind.unitsPerBlock();
     }
 
-    /** What so many bytes of one partition count as; at least one. */
+    /** Returns the number of 4 KB blocks for the bytes read in one partition; at least one. */
     public static long readBlocks(long sizeBytes) {
         return blocks(sizeBytes, READ_UNIT_BYTES);
     }
 
-    /** Write units for an item with these sizes before and after, zero where there was none. */
+    /**
+     * Returns the write units for an item with these sizes before and after. An absent item has
+     * size zero.
+     */
     public static double write(long beforeBytes, long afterBytes, WriteKind kind) {
         return blocks(Math.max(beforeBytes, afterBytes), WRITE_UNIT_BYTES) * kind.unitsPerBlock();
     }

@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * What a request, or a part of one, consumed of a table and its indexes. How much of it a response
- * says (nothing, the total, or table and indexes apart) is up to the request; read and write units
- * apart are only said for transactions.
+ * What a request, or a part of one, consumed of a table and its indexes. The request chooses what
+ * its response reports: nothing, the total, or each index too. Only transactions report read and
+ * write units separately.
  *
  * @param tableName as the request named it, name or ARN
  * @param table the table alone; zero for a read of a global index
@@ -41,7 +41,7 @@ public record ConsumedCapacity(
                 new LinkedHashMap<>());
     }
 
-    /** Over the table and all indexes. */
+    /** Returns the sum over the table and all indexes. */
     public ReadWriteUnits total() {
         ReadWriteUnits total = table;
         for (ReadWriteUnits index : localIndexes.values()) {

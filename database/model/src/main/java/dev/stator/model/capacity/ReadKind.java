@@ -1,6 +1,6 @@
 package dev.stator.model.capacity;
 
-/** What a read promises, and what it costs for that. */
+/** The consistency of a read, which determines its cost. */
 public enum ReadKind {
     EVENTUAL(0.5),
     STRONG(1),
@@ -17,7 +17,7 @@ public enum ReadKind {
         return consistent ? STRONG : EVENTUAL;
     }
 
-    /** Read units for what a strongly consistent read has one for. */
+    /** Returns the read units for each block of 4 KB. */
     public double unitsPerBlock() {
         return unitsPerBlock;
     }

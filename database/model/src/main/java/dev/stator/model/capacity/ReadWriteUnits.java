@@ -16,7 +16,7 @@ public record ReadWriteUnits(double readUnits, double writeUnits) {
         return new ReadWriteUnits(readUnits + other.readUnits, writeUnits + other.writeUnits);
     }
 
-    /** CapacityUnits. */
+    /** Returns the sum, which the API reports as CapacityUnits. */
     public double total() {
         return readUnits + writeUnits;
     }

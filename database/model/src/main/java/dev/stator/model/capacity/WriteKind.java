@@ -1,6 +1,6 @@
 package dev.stator.model.capacity;
 
-/** A write of its own, or as part of a transaction. */
+/** Whether a write is part of a transaction, which determines its cost. */
 public enum WriteKind {
     STANDARD(1),
     TRANSACTIONAL(2);

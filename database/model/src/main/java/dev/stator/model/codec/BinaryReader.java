@@ -9,9 +9,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads what {@link BinaryWriter} wrote, from bytes that nobody vouches for: every read is checked
- * against what remains, before anything is allocated, and fails with {@link
- * MalformedEncodingException} alone. Owned by one thread.
+ * Reads what {@link BinaryWriter} wrote, from untrusted bytes: every read is checked against what
+ * remains, before anything is allocated, and fails with {@link MalformedEncodingException} alone.
+ * Owned by one thread.
  */
 public final class BinaryReader {
     private static final VarHandle INT =
@@ -19,7 +19,7 @@ public final class BinaryReader {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** The tenth byte of a varint has room for one bit only. */
+    /** The tenth byte of a varint holds one bit only. */
     private static final int LAST_VARINT_SHIFT = 63;
 
     private final byte[] bytes;
@@ -34,7 +34,7 @@ public final class BinaryReader {
         this(bytes.unsafeArray());
     }
 
-    /** Reads {@code bytes[from, to)}; nobody may change them meanwhile. */
+    /** Reads {@code bytes[from, to)}, which must not change meanwhile. */
     public BinaryReader(byte[] bytes, int from, int to) {
         if (from < 0 || from > to || to > bytes.length) {
             throw new IndexOutOfBoundsException(from + " to " + to + " of " + bytes.length);
@@ -106,7 +106,7 @@ public final class BinaryReader {
         }
     }
 
-    /** A varint that must be a non-negative int. */
+    /** Reads a varint that must be a non-negative int. */
     public int readVarint32() {
         long value = readVarint();
         if (value < 0 || value > Integer.MAX_VALUE) {
@@ -120,7 +120,7 @@ public final class BinaryReader {
         return (value >>> 1) ^ -(value & 1);
     }
 
-    /** A zigzag varint that must be an int. */
+    /** Reads a zigzag varint that must be an int. */
     public int readZigzag32() {
         long value = readZigzag();
         if (value != (int) value) {
@@ -130,9 +130,9 @@ public final class BinaryReader {
     }
 
     /**
-     * The number of elements that follow, each of which takes at least {@code minBytesEach} (one or
-     * more). A count that cannot fit into what remains is refused, so that the caller may allocate
-     * for it.
+     * Reads the number of elements that follow, each of which takes at least {@code minBytesEach}
+     * (one or more). A count that cannot fit into what remains is refused, so that the caller may
+     * allocate for it.
      */
     public int readCount(int minBytesEach) {
         int count = readVarint32();
@@ -143,7 +143,7 @@ public final class BinaryReader {
         return count;
     }
 
-    /** A copy of the next bytes. */
+    /** Reads the next bytes into a new array. */
     public byte[] readRaw(int length) {
         int from = skip(length);
         byte[] copy = new byte[length];
@@ -151,9 +151,7 @@ public final class BinaryReader {
         return copy;
     }
 
-    /**
-     * Passes over the next bytes, which stay where they are: from the index that is returned on.
-     */
+    /** Skips the next bytes, and returns the index in the array at which they begin. */
     public int skip(int length) {
         if (length < 0) {
             throw new MalformedEncodingException("a negative length: " + length);
@@ -164,7 +162,7 @@ public final class BinaryReader {
         return from;
     }
 
-    /** The array behind the reader. Only to be read. */
+    /** Returns the backing array. The caller must not change it. */
     public byte[] unsafeArray() {
         return bytes;
     }
@@ -188,7 +186,8 @@ public final class BinaryReader {
     }
 
     /**
-     * The String constructor puts U+FFFD for what is not UTF-8, which may also really stand there.
+     * Distinguishes invalid UTF-8, which the String constructor replaces by U+FFFD, from a real
+     * U+FFFD.
      */
     private String decodeStrictly(int length) {
         try {

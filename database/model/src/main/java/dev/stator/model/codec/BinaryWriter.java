@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /**
  * Appends to a growing array. Fixed-width integers are big-endian; varints are little-endian groups
- * of seven bits (LEB128), at most ten bytes. Owned by one thread; {@link #reset} makes it fit for
+ * of seven bits (LEB128), at most ten bytes. Owned by one thread; {@link #reset} prepares it for
  * the next message.
  */
 public final class BinaryWriter {
@@ -45,7 +45,10 @@ public final class BinaryWriter {
         return Arrays.copyOf(buffer, size);
     }
 
-    /** The same, without a copy where it fills the array. Nothing may be written afterwards. */
+    /**
+     * Returns the written bytes, without a copy if they fill the array. Nothing may be written
+     * afterwards.
+     */
     public byte[] finish() {
         return size == buffer.length ? buffer : toByteArray();
     }
@@ -55,8 +58,8 @@ public final class BinaryWriter {
     }
 
     /**
-     * The array behind the writer, of which the first {@link #size} bytes count. Only to be read,
-     * and only until the next write.
+     * Returns the backing array, whose first {@link #size} bytes are valid until the next write.
+     * The caller must not change it.
      */
     public byte[] unsafeArray() {
         return buffer;
@@ -144,8 +147,8 @@ public final class BinaryWriter {
     }
 
     /**
-     * Makes room for so many bytes at once: where many are to come, their memory is not taken, and
-     * what is there not copied, each time that it has doubled.
+     * Ensures space for this many more bytes. One call before a large output avoids repeated
+     * doubling and copying.
      */
     public void reserve(int more) {
         if (more > buffer.length - size) {

@@ -5,8 +5,8 @@ import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
 
 /**
- * An item as {@link ItemCodec} writes it. Most items that are read are answered as they are: their
- * texts go from here to the answer, and never become strings.
+ * An item as {@link ItemCodec} writes it. Most items that are read are returned unchanged, so their
+ * strings are copied from here into the response without being decoded.
  */
 public final class EncodedItem implements Item.LazyForm {
     private final byte[] array;
@@ -16,9 +16,9 @@ public final class EncodedItem implements Item.LazyForm {
     /** Takes the attributes, in their order. */
     public interface Visitor {
         /**
-         * An attribute that is a text.
+         * Receives a string attribute.
          *
-         * @param utf8 has it from an index on; never to be changed
+         * @param utf8 holds the value at {@code from}; it must not be changed
          */
         void text(String name, byte[] utf8, int from, int length);
 
@@ -26,10 +26,9 @@ public final class EncodedItem implements Item.LazyForm {
     }
 
     /**
-     * An item in {@code array[from, to)}, which nobody changes any more.
+     * Wraps the item in {@code array[from, to)}, which must not change afterwards.
      *
-     * @throws MalformedEncodingException if it does not have the form of one; texts are not looked
-     *     into
+     * @throws MalformedEncodingException if its structure is invalid; strings are not checked
      */
     public EncodedItem(byte[] array, int from, int to) {
         this.array = array;

@@ -32,10 +32,10 @@ public final class ItemCodec {
     /** Written first by {@link #encode}; the only version so far. */
     public static final int VERSION = 1;
 
-    /** Nesting beyond this was not written by us: the service stops at 32 levels. */
+    /** Deeper nesting is malformed, since the API allows only 32 levels. */
     private static final int MAX_DEPTH = 64;
 
-    /** A name of no characters and a value of no payload. */
+    /** The size of an entry with an empty name and a value without a payload. */
     private static final int MIN_ENTRY_BYTES = 2;
 
     private ItemCodec() {}
@@ -50,7 +50,7 @@ public final class ItemCodec {
     /**
      * Reads what {@link #encode} wrote.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the bytes are malformed
      */
     public static Item decode(byte[] bytes) {
         return decode(new BinaryReader(bytes));
@@ -97,8 +97,8 @@ public final class ItemCodec {
     }
 
     /**
-     * Like {@link #readItem}, but keeps a copy of the bytes until somebody asks for the attributes.
-     * An item of many small values takes fifty times its size once it is decoded.
+     * Like {@link #readItem}, but keeps a copy of the bytes until the attributes are first used. An
+     * item of many small values takes fifty times its size once it is decoded.
      */
     public static Item readEncoded(BinaryReader reader) {
         int from = reader.skip(0);
@@ -278,7 +278,7 @@ public final class ItemCodec {
         return new AttributeValue.L(elements);
     }
 
-    /** Reads an item without decoding its texts. */
+    /** Reads an item without decoding its string values. */
     static void visitItem(BinaryReader reader, EncodedItem.Visitor visitor) {
         int count = reader.readCount(MIN_ENTRY_BYTES);
         for (int i = 0; i < count; i++) {
@@ -293,7 +293,9 @@ public final class ItemCodec {
         }
     }
 
-    /** Passes over an item, looking at its form but not into names, texts and numbers. */
+    /**
+     * Skips an item. It checks the structure, but not the contents of names, strings and numbers.
+     */
     static void skipItem(BinaryReader reader) {
         skipEntries(reader, 0);
     }

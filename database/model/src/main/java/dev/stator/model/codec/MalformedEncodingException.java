@@ -1,8 +1,8 @@
 package dev.stator.model.codec;
 
 /**
- * Bytes that no writer of a known version can have written: damaged, cut off, or hostile. What was
- * read from them so far is worthless.
+ * Thrown for bytes that no writer of a known version can have written: damaged, truncated, or
+ * hostile. What was read from them so far must be discarded.
  */
 public final class MalformedEncodingException extends RuntimeException {
     private static final long serialVersionUID = 1L;

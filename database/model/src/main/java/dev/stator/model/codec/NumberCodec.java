@@ -6,7 +6,9 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers as a tag and as few bytes as is simple: an integer below 64 takes two. */
+/**
+ * Encodes a number as a tag and a variable number of bytes. An integer below 64 takes two in all.
+ */
 final class NumberCodec {
     static final int MIN_BYTES = 2;
 
@@ -82,7 +84,7 @@ final class NumberCodec {
         };
     }
 
-    /** Passes over a number, or refuses the tag. */
+    /** Skips a number whose tag has been read. Throws if the tag is not that of a number. */
     static void skipAfterTag(BinaryReader reader, int tag) {
         switch (tag) {
             case ValueTag.INTEGER -> reader.readVarint();

@@ -152,11 +152,11 @@ public sealed interface ApiError {
     @Tag(35)
     record ReplicaNotFound(String message) implements ApiError {}
 
-    /** Of the Streams API. */
+    /** A shard iterator of the Streams API has expired. */
     @Tag(36)
     record ExpiredIterator(String message) implements ApiError {}
 
-    /** Of the Streams API. */
+    /** A read of the Streams API asks for trimmed records. */
     @Tag(37)
     record TrimmedDataAccess(String message) implements ApiError {}
 

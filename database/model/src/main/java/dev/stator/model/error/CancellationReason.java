@@ -40,7 +40,9 @@ public record CancellationReason(Code code, Optional<String> message, Optional<I
         DUPLICATE_ITEM("DuplicateItem"),
         @Tag(8)
         ACCESS_DENIED("AccessDenied"),
-        /** Of statements; the actions of other transactions are refused before. */
+        /**
+         * Only PartiQL statements get this code. Other transactions are refused before they run.
+         */
         @Tag(9)
         RESOURCE_NOT_FOUND("ResourceNotFound");
 

@@ -3,10 +3,11 @@ package dev.stator.model.error;
 import java.util.List;
 
 /**
- * The exact words of the service that clients match on, where they are not made in one place only.
+ * The service's exact error messages, which clients match on. A message that only one class uses is
+ * defined there.
  */
 public final class Messages {
-    /** How many messages of semantic checks begin. */
+    /** The prefix of many validation messages. */
     public static final String INVALID_PARAMETERS = "One or more parameter values were invalid: ";
 
     // Tables and indexes.
@@ -21,7 +22,7 @@ public final class Messages {
     public static final String TABLE_NAME_REQUIRED =
             "The parameter 'TableName' is required but was not present in the request";
 
-    // Only their texts tell these from other errors of their types, and the simulator has to.
+    // The simulator must recognize these errors, and only their texts distinguish them.
     public static final String STREAM_ALREADY_ENABLED =
             "Table already has an enabled stream: TableName: ";
     public static final String TIME_TO_LIVE_ALREADY = "TimeToLive is already ";
@@ -102,7 +103,7 @@ public final class Messages {
     public static final String NULL_MUST_BE_TRUE =
             "Null attribute value types must have the value of true";
 
-    /** Two spaces: so it is. */
+    /** The two spaces are in the service's message too. */
     public static final String EMPTY_STRING_SET =
             INVALID_PARAMETERS + "An string set  may not be empty";
 
@@ -114,7 +115,7 @@ public final class Messages {
             INVALID_PARAMETERS + "Input collection contains duplicates.";
 
     // Numbers.
-    /** Followed by the text that is none. */
+    /** The invalid text follows this prefix. */
     public static final String NOT_A_NUMBER =
             "The parameter cannot be converted to a numeric value: ";
 
@@ -139,7 +140,7 @@ public final class Messages {
 
     private Messages() {}
 
-    /** Of the control plane, which names the table. */
+    /** Returns the message for control plane operations, which names the table. */
     public static String tableNotFound(String table) {
         return RESOURCE_NOT_FOUND + ": Table: " + table + " not found";
     }
@@ -160,7 +161,7 @@ public final class Messages {
         return "Query condition missed key schema element: " + attribute;
     }
 
-    /** Of BatchGetItem and BatchWriteItem. */
+    /** Returns the message for a BatchGetItem or BatchWriteItem without items. */
     public static String requestItemsRequired(String operation) {
         return "The requestItems parameter is required for " + operation;
     }
@@ -187,7 +188,7 @@ public final class Messages {
         return INVALID_KEY_VALUE + "binary value. Key: " + attribute;
     }
 
-    /** How the name of an index key stands in an error. */
+    /** Names a key attribute of an index in an error message. */
     public record IndexKey(String index, String attribute) {}
 
     public static String indexKeyTypeMismatch(IndexKey key, String expected, String actual) {
@@ -213,7 +214,7 @@ public final class Messages {
         return INVALID_PARAMETERS + "Input collection " + members + " contains duplicates.";
     }
 
-    /** No space before "of": so it is. */
+    /** The service's message also lacks the space before "of". */
     public static String duplicateBinaries(List<String> base64Members) {
         return INVALID_PARAMETERS
                 + ("Input collection " + base64Members)

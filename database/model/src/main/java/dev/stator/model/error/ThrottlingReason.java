@@ -22,7 +22,7 @@ public record ThrottlingReason(Target target, Access access, Limit limit, String
         }
     }
 
-    /** Reads and writes are limited apart. */
+    /** Reads and writes are limited separately. */
     public enum Access {
         @Tag(0)
         READ("Read"),

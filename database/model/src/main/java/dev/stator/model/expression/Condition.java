@@ -62,7 +62,7 @@ public sealed interface Condition {
         return paths;
     }
 
-    /** Gives every path of the condition, from left to right. */
+    /** Visits every path of the condition, from left to right. */
     default void forEachPath(Consumer<DocumentPath> action) {
         switch (this) {
             case And(List<Condition> terms) -> terms.forEach(term -> term.forEachPath(action));

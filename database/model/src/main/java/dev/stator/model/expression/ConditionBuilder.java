@@ -8,9 +8,8 @@ import dev.stator.model.error.ApiException;
 import java.util.List;
 
 /**
- * Makes conditions of operators and operands, however these were written: of expressions and of
- * statements. What the operands of an operator must not be is found when they are put together, and
- * the first of it is thrown in the end.
+ * Builds conditions from operators and operands, for expressions and for PartiQL statements. It
+ * checks the operands of each operator, and {@link #refuseAny} throws the first error at the end.
  */
 public final class ConditionBuilder {
     private static final int MAX_OPERATORS = 300;
@@ -26,7 +25,7 @@ public final class ConditionBuilder {
     }
 
     /**
-     * @param reportedOperatorsMax a refusal for their number tells no more than that
+     * @param reportedOperatorsMax the highest count that the error for too many operators reports
      */
     private ConditionBuilder(ExpressionErrors problems, int reportedOperatorsMax) {
         this.problems = problems;
@@ -34,7 +33,7 @@ public final class ConditionBuilder {
         functions = new ConditionFunctions(problems);
     }
 
-    /** For the condition of a statement, where messages do not say which expression is meant. */
+    /** Returns a builder for a PartiQL statement, whose messages name no expression parameter. */
     public static ConditionBuilder forStatement() {
         return new ConditionBuilder(
                 new ExpressionErrors(ExpressionKind.STATEMENT), MAX_OPERATORS + 1);
@@ -45,13 +44,13 @@ public final class ConditionBuilder {
         return ConditionFunctions.isKnown(name);
     }
 
-    /** Whether a function gives a value, and not a condition. */
+    /** Whether a function returns a value, and not a condition. */
     public static boolean returnsValue(String function) {
         return function.equals(ConditionFunctions.SIZE);
     }
 
     /**
-     * To be called in the end.
+     * Completes the checks, after the whole condition is built.
      *
      * @throws ApiException (validation) if something was wrong
      */
@@ -64,7 +63,7 @@ public final class ConditionBuilder {
         }
     }
 
-    /** One more operator; AND, OR and NOT count as well. */
+    /** Counts one operator. AND, OR and NOT count too. */
     public void countOperator() {
         operators++;
     }
@@ -107,17 +106,19 @@ public final class ConditionBuilder {
         return new Condition.In(value, candidates);
     }
 
-    /** A call of a function that gives a condition. It is not counted. */
+    /**
+     * Builds the call of a function that returns a condition. The caller counts it as an operator.
+     */
     public Condition test(String function, List<Operand> operands) {
         return functions.test(function, operands);
     }
 
-    /** A call of size. It is not counted. */
+    /** Builds a call of {@code size}. The caller counts it as an operator. */
     public Operand size(List<Operand> operands) {
         return functions.size(operands);
     }
 
-    /** A size where AND, OR or NOT needs a condition. */
+    /** Records the error of a size where AND, OR or NOT needs a condition, and returns a dummy. */
     public Condition sizeAsCondition(String operator) {
         problems.addSemanticError(OperandTypes.wrongType(operator, "N"));
         return new Condition.And(List.of());

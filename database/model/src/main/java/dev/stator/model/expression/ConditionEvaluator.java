@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates conditions. An operand that the item does not have makes every comparison false, but
- * for {@code <>}, which is then true; so does a value of a type that the operator does not know.
+ * Evaluates conditions. An operand that the item does not have makes every comparison false, except
+ * {@code <>}, which is then true; so does a value of a type that the operator does not know.
  * Neither is an error: what can be refused is refused when the expression is parsed.
  */
 final class ConditionEvaluator {

@@ -21,7 +21,7 @@ final class ConditionFunctions {
     private static final String BEGINS_WITH = "begins_with";
     private static final String CONTAINS = "contains";
 
-    /** Only asked whether it contains a name, so that its order does not matter. */
+    /** This set is never iterated, so its order does not matter. */
     private static final Set<String> NAMES =
             Set.of(
                     SIZE,
@@ -35,7 +35,7 @@ final class ConditionFunctions {
         return NAMES.contains(function);
     }
 
-    /** What is wrong with a function that is not known. */
+    /** Returns the error message for an unknown function. */
     static String unknown(String function) {
         return UpdateFunctions.isKnown(function)
                 ? "The function is not allowed in a condition expression; function: " + function
@@ -45,13 +45,16 @@ final class ConditionFunctions {
     private static final List<String> TYPE_NAMES =
             List.of("S", "SS", "N", "NS", "B", "BS", "BOOL", "NULL", "L", "M");
 
-    /** What the service says of a path as a type, names of its own included. */
+    /**
+     * The type that the service's messages give for a path. It includes the service's internal type
+     * names.
+     */
     private static final String ANY_TYPE =
             "{"
                     + String.join(",", TYPE_NAMES)
                     + ",HD,DOUBLE,FLOAT,HDS,FS,DOUBLESET,DICT,DECIMAL,INT,DECIMALSET,INTSET}";
 
-    /** Stands in for a call with a problem. */
+    /** Replaces an invalid call, so that parsing can continue. */
     private static final Condition NO_CONDITION = new Condition.And(List.of());
 
     private static final Operand NO_OPERAND = new Operand.Constant(AttributeValue.Null.INSTANCE);
@@ -79,7 +82,7 @@ final class ConditionFunctions {
         return new Operand.Size(of);
     }
 
-    /** A call of any function but size. */
+    /** Builds a call of any function except {@code size}. */
     Condition test(String function, List<Operand> operands) {
         boolean isUnary =
                 function.equals(ATTRIBUTE_EXISTS) || function.equals(ATTRIBUTE_NOT_EXISTS);

@@ -258,7 +258,10 @@ final class ConditionParser {
                 null, this.operators.test(function, operands), function, position, false);
     }
 
-    /** Stands in for whatever is needed: the name alone is the problem. */
+    /**
+     * Returns a dummy that is valid as operand and as condition, so that only the unknown name is
+     * reported.
+     */
     private static Subexpression unknown(String function, int position) {
         return new Subexpression(
                 new Operand.Constant(AttributeValue.Null.INSTANCE),

@@ -6,9 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Paths that may be used side by side: none is a part of another (they would overlap), and none
- * takes for a map what another takes for a list (they would conflict). To be filled from the last
- * path of an expression to the first, the order in which the service looks for collisions.
+ * Checks that document paths do not collide. Two paths overlap if one is a prefix of the other.
+ * They conflict if one treats as a map what the other treats as a list. Paths must be added from
+ * last to first, the order in which the service looks for collisions.
  */
 final class DisjointPaths {
     /** The item; null before the first path. */
@@ -48,9 +48,9 @@ final class DisjointPaths {
     }
 
     /**
-     * The path two of the service is the first that came to the place the collision hangs from. It
-     * may have no part in the collision: applications were told of "path one: [createdAt], path
-     * two: [cost]".
+     * Returns the end of the message. As in the service, "path two" is the first path that reached
+     * the node above the collision. It may have no part in the collision: applications have
+     * received "path one: [createdAt], path two: [cost]".
      */
     private static String remedy(DocumentPath path, Node fork) {
         return " must remove or rewrite one of these paths; path one: "
@@ -59,7 +59,7 @@ final class DisjointPaths {
                 + fork.path;
     }
 
-    /** A place that at least one path leads to or through. */
+    /** A node of the tree of paths. */
     private static final class Node {
         private final DocumentPath path;
         private final Map<Element, Node> children = new HashMap<>();
@@ -70,7 +70,9 @@ final class DisjointPaths {
         private boolean isEnd;
         private boolean hasIndexes;
 
-        /** The path is the first that came here; it stands for all of them in messages. */
+        /**
+         * @param path the first path that reached this node; messages name it for all
+         */
         Node(DocumentPath path) {
             this.path = path;
         }

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an update does to one place of a document: it replaces what is there or removes it, or edits
- * places inside of it. The document has been checked to have the shape that the edits need.
+ * An update's change of one value in a document. It replaces or removes the value, or edits values
+ * inside it. The caller has checked that the document has the shape that the edits need.
  */
 final class DocumentEdit {
     private boolean isReplacement;
@@ -35,7 +35,7 @@ final class DocumentEdit {
         replacement = value;
     }
 
-    /** The new value of the place, or null if it is removed. */
+    /** Returns the new value, or null if it is removed. */
     @Nullable AttributeValue apply(@Nullable AttributeValue old) {
         if (isReplacement) {
             return replacement;

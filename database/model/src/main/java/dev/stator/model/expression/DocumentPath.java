@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to a value inside an item: the name of a top-level attribute, then map keys and list
+ * The path to a value inside an item: the name of a top-level attribute, then map keys and list
  * indexes. Names are resolved: placeholders do not occur. The parser bounds the depth.
  */
 public record DocumentPath(String attribute, List<Element> elements) {
@@ -59,7 +59,7 @@ public record DocumentPath(String attribute, List<Element> elements) {
         };
     }
 
-    /** As the API's messages write it: {@code [a, b, [0]]}. */
+    /** Formats the path as the API's messages do: {@code [a, b, [0]]}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("[").append(attribute);

@@ -25,12 +25,13 @@ public final class ExpressionContext {
     /** The longest placeholder, {@code #} or {@code :} included. */
     private static final int MAX_PLACEHOLDER_BYTES = 255;
 
-    /** All placeholders of a request together with their names, and with their values. */
+    /** The limit for each of the two maps, with its placeholders and their names or values. */
     private static final int MAX_MAP_BYTES = 2 * 1024 * 1024;
 
     /**
-     * What placeholders may add by being used again. Each use is a copy in the message to the
-     * partition, and an expression has room for a thousand uses. The limit is Stator's own.
+     * The limit on the bytes that repeated uses of placeholders add. Each use is a copy in the
+     * message to the partition, and an expression can have a thousand uses. The limit is Stator's
+     * own.
      */
     private static final int MAX_REPEATED_BYTES = 2 * 1024 * 1024;
 
@@ -48,7 +49,7 @@ public final class ExpressionContext {
         unusedValues = values.isEmpty() ? Set.of() : new LinkedHashSet<>(values.keySet());
     }
 
-    /** For a request without placeholders. */
+    /** Returns the context of a request without placeholders. */
     public static ExpressionContext empty() {
         return new ExpressionContext(Map.of(), Map.of());
     }
@@ -86,7 +87,7 @@ public final class ExpressionContext {
         }
     }
 
-    /** Refuses placeholders for no name, which come before whatever else is wrong with names. */
+    /** Refuses empty attribute names. This error precedes all others about names. */
     public static void refuseEmptyNames(SequencedMap<String, String> names) {
         names.forEach((placeholder, name) -> {
             if (name.isEmpty()) {
@@ -139,8 +140,8 @@ public final class ExpressionContext {
     }
 
     /**
-     * Has the refusal of a condition or filter that is too long tell its size, as the service does
-     * in scans and transactions only.
+     * Includes the size in the error for an oversized condition or filter. The service does so only
+     * in scans and transactions.
      */
     public ExpressionContext reportingSizes() {
         reportsSizes = true;
@@ -178,7 +179,7 @@ public final class ExpressionContext {
     }
 
     /**
-     * To be called when all expressions of the request have been parsed.
+     * Refuses unused placeholders, after all expressions of the request have been parsed.
      *
      * @throws ApiException (validation) if no expression used some placeholder
      */

@@ -4,15 +4,15 @@ import dev.stator.model.error.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wrong with one expression, in the order in which the service reports it. Syntax errors
- * and redundant parentheses end the parsing where they are found. The rest waits for the end, for
- * the service looks for it only in an expression that parses:
+ * Collects the errors of one expression, in the order in which the service reports them. Syntax
+ * errors and redundant parentheses end the parsing where they are found. Other errors are thrown at
+ * the end, since the service looks for them only in an expression that parses:
  *
  * <ul>
- *   <li>first <em>usage</em>: reserved words, unknown or misplaced functions, list indexes that are
- *       too large, sections that come twice; of these the one furthest to the left;
- *   <li>then <em>meaning</em>: undefined placeholders, operands of a wrong number or type, paths
- *       that are too deep or collide, limits; of these the first that the parser found.
+ *   <li>first <em>usage errors</em>: reserved words, unknown or misplaced functions, list indexes
+ *       that are too large, sections that come twice; of these the one furthest to the left;
+ *   <li>then <em>semantic errors</em>: undefined placeholders, operands of a wrong number or type,
+ *       paths that are too deep or collide, limits; of these the first that the parser found.
  * </ul>
  */
 final class ExpressionErrors {
@@ -25,7 +25,7 @@ final class ExpressionErrors {
         this.kind = kind;
     }
 
-    /** A usage problem at a position of the text. */
+    /** Records a usage error at a position of the text. */
     void addUsageError(int position, String message) {
         if (position < usagePosition) {
             usagePosition = position;
@@ -39,7 +39,9 @@ final class ExpressionErrors {
         }
     }
 
-    /** Takes the meaning problem away, for parsers that have an order of their own. */
+    /**
+     * Removes and returns the semantic error, for parsers that report errors in their own order.
+     */
     @Nullable String takeSemanticError() {
         String taken = semanticError;
         semanticError = null;

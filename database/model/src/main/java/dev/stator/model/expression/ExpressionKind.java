@@ -8,7 +8,7 @@ enum ExpressionKind {
     PROJECTION("ProjectionExpression"),
     KEY_CONDITION("KeyConditionExpression"),
     SEARCH_CONDITION("SearchConditionExpression"),
-    /** No parameter of its own, but part of a statement; messages name none. */
+    /** An expression within a PartiQL statement. Its messages name no parameter. */
     STATEMENT("");
 
     private final String parameter;

@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parsers of all expressions share: the place in the tokens, paths, placeholders and the
- * problems found so far. A parser goes on after a problem that is not one of syntax; what it builds
- * then stands in for the real thing and is never seen, for the problem is thrown in the end.
+ * The part that all expression parsers share: it reads tokens, paths and placeholders, and collects
+ * errors. After any error but a syntax error, a parser continues with a dummy value. No caller sees
+ * that value, since the error is thrown at the end.
  */
 final class ExpressionReader {
     /** The longest expression, in bytes of UTF-8. */
@@ -21,11 +21,14 @@ final class ExpressionReader {
     private static final int MAX_PATH_DEPTH = 32;
 
     /**
-     * Deeper than any expression can be without redundancy: each takes the five of {@code not()}.
+     * Deeper parentheses must be redundant, since each level needs at least the five bytes of
+     * {@code not()}.
      */
     private static final int MAX_PARENTHESES = MAX_EXPRESSION_BYTES / 5;
 
-    /** More function calls than fit into one another in an expression of the longest length. */
+    /**
+     * Bounds the nesting of function calls. No valid expression within the length limit reaches it.
+     */
     private static final int MAX_CALLS = 300;
 
     private static final DocumentPath NO_PATH = DocumentPath.of("");
@@ -69,7 +72,7 @@ final class ExpressionReader {
         return tokens.start(at);
     }
 
-    /** The text of the next token, which is passed. */
+    /** Consumes the next token, and returns its text. */
     String take() {
         return tokens.text(at++);
     }
@@ -92,7 +95,7 @@ final class ExpressionReader {
         }
     }
 
-    /** The next token can not stand where it stands. */
+    /** Returns the syntax error for an unexpected next token. */
     ApiException syntaxError() {
         return problems.refusal(
                 "Syntax error; token: \""
@@ -120,7 +123,7 @@ final class ExpressionReader {
                 && tokens.kind(at + 1) == TokenKind.LEFT_PARENTHESIS;
     }
 
-    /** Passes the name and the parenthesis of a function call, and returns the name. */
+    /** Consumes the name and the parenthesis of a function call, and returns the name. */
     String openCall() {
         String function = take();
         expect(TokenKind.LEFT_PARENTHESIS);

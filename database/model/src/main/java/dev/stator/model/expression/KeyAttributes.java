@@ -38,7 +38,7 @@ public record KeyAttributes(List<KeyAttribute> partition, List<KeyAttribute> sor
         return new KeyAttributes(key.partitionKey(), key.sortKey());
     }
 
-    /** Those of the partition key first. */
+    /** Returns the attribute names, those of the partition key first. */
     public List<String> names() {
         List<String> names = new ArrayList<>(count());
         partition.forEach(attribute -> names.add(attribute.name()));
@@ -72,12 +72,14 @@ public record KeyAttributes(List<KeyAttribute> partition, List<KeyAttribute> sor
         refuseNested(names(), "Key: ", paths);
     }
 
-    /** The same in statements that write, which name the sort key first. */
+    /**
+     * Refuses paths into the key in a statement that writes. Its error names the sort key first.
+     */
     public void refuseNestedInStatement(List<DocumentPath> paths) {
         refuseNested(names().reversed(), "Key: ", paths);
     }
 
-    /** The same for the key of a secondary index. */
+    /** Refuses paths into the key of a secondary index. */
     public void refuseNestedInIndex(List<DocumentPath> paths) {
         refuseNested(names(), "IndexKey: ", paths);
     }
@@ -92,7 +94,7 @@ public record KeyAttributes(List<KeyAttribute> partition, List<KeyAttribute> sor
         }
     }
 
-    /** What statements say of a path into a key attribute where they look for keys. */
+    /** Returns the error for a path into a key attribute in a statement's WHERE clause. */
     public static ApiException pathInto(String attribute) {
         return nested("Key " + attribute);
     }
@@ -120,7 +122,7 @@ public record KeyAttributes(List<KeyAttribute> partition, List<KeyAttribute> sor
         }
     }
 
-    /** What is said of a filter that looks at a key attribute. */
+    /** Returns the error for a filter that uses a key attribute. */
     public static ApiException inFilter(String parameter, String name) {
         return ApiException.validation(
                 parameter
@@ -137,7 +139,7 @@ public record KeyAttributes(List<KeyAttribute> partition, List<KeyAttribute> sor
         refuseInUpdate(names(), update);
     }
 
-    /** The same in statements, which name the sort key first. */
+    /** Refuses a statement's update of a key attribute. Its error names the sort key first. */
     public void refuseInStatement(UpdateExpression update) {
         refuseInUpdate(names().reversed(), update);
     }

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Holds a key condition against a key (developer guide, "Key condition expressions for Query"). */
+/**
+ * Checks a key condition against a key schema (developer guide, "Key condition expressions for
+ * Query").
+ */
 final class KeyConditionBinder {
     private static final String NOT_SUPPORTED = "Query key condition not supported";
 
@@ -25,7 +28,7 @@ final class KeyConditionBinder {
     private final Optional<String> index;
 
     /**
-     * @param index that has the key; empty if the table has it
+     * @param index the name of the index that is queried; empty for the table
      */
     KeyConditionBinder(UnboundKeyCondition condition, KeyAttributes key, Optional<String> index) {
         this.form = condition.form();
@@ -95,7 +98,7 @@ final class KeyConditionBinder {
                                         + " operation"));
     }
 
-    /** For the keys of global secondary indexes that consist of several attributes. */
+    /** Binds to the multi-attribute key of a global secondary index. */
     private KeyCondition bindMultiple() {
         if (clauses.size() > key.count()) {
             throw ApiException.validation(NOT_SUPPORTED);

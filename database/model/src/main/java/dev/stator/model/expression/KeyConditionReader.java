@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a key condition of a KeyConditionExpression. The grammar is that of all conditions; what a
- * query can not use is refused here, with messages of its own.
+ * Builds a key condition from a KeyConditionExpression. The grammar is that of all conditions; what
+ * a query can not use is refused here, with messages of its own.
  */
 final class KeyConditionReader {
     private final List<Clause> clauses = new ArrayList<>();

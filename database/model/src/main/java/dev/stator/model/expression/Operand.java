@@ -21,7 +21,7 @@ public sealed interface Operand {
     /** Whether a condition holds, as a boolean; only statements have this. */
     record Truth(Condition condition) implements Operand {}
 
-    /** Gives every path of the operand. */
+    /** Visits every path of the operand. */
     default void forEachPath(Consumer<DocumentPath> action) {
         switch (this) {
             case Path(DocumentPath path) -> action.accept(path);

@@ -2,7 +2,7 @@ package dev.stator.model.expression;
 
 import dev.stator.model.AttributeValue;
 
-/** What the type of a constant allows, and how messages call types and numbers of operands. */
+/** Tests the types of constants, and builds the error messages for wrong operands. */
 final class OperandTypes {
     private OperandTypes() {}
 
@@ -15,7 +15,7 @@ final class OperandTypes {
         };
     }
 
-    /** True for what size() can be taken of. */
+    /** Returns whether {@code size()} is defined for the value. */
     static boolean hasSize(AttributeValue value) {
         return switch (value) {
             case AttributeValue.N ignored -> false;

@@ -21,7 +21,7 @@ import java.util.List;
  *          a value                 its size
  * </pre>
  *
- * <p>Operators and functions add what the code says. Names count their bytes, list indexes their
+ * <p>Operators and functions add the constants below. Names count their bytes, list indexes their
  * digits.
  */
 public final class PayloadSize {

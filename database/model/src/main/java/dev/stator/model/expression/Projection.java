@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which parts of an item are answered: of a ProjectionExpression or of the legacy AttributesToGet.
+ * Which parts of an item are returned: of a ProjectionExpression or of the legacy AttributesToGet.
  * No two paths overlap or conflict. Parts that an item does not have are left out; a nested part
- * comes inside its parents, and the chosen elements of a list move together.
+ * comes inside its parents, and the chosen elements of a list are returned without gaps.
  */
 public final class Projection {
     private final List<DocumentPath> paths;

@@ -83,12 +83,15 @@ final class ReservedWords {
         return table;
     }
 
-    /** All of them, in upper case and in alphabetical order. */
+    /** Returns all reserved words, in upper case and in alphabetical order. */
     static List<String> all() {
         return List.of(WORDS.strip().split("\\s+"));
     }
 
-    /** True if the part of the text, which holds only letters, digits and underscores, is one. */
+    /**
+     * Returns whether the substring is a reserved word. It must hold only letters, digits and
+     * underscores.
+     */
     static boolean contains(String text, int start, int end) {
         int length = end - start;
         int slot = hash(text, start, end);
@@ -104,7 +107,7 @@ final class ReservedWords {
         }
     }
 
-    /** The same for upper and lower case. */
+    /** Computes a hash that ignores case. */
     private static int hash(String text, int start, int end) {
         int hash = 0;
         for (int i = start; i < end; i++) {

@@ -50,7 +50,7 @@ final class Tokens {
                 : text.substring(starts[index], ends[index]);
     }
 
-    /** From the token before this one to the one after it, and what stands between them. */
+    /** Returns the text from the previous token through the next one, for error messages. */
     String near(int index) {
         int from = index == 0 ? 0 : starts[index - 1];
         int to = kinds[index] == TokenKind.END ? text.length() : ends[index + 1];

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A key condition as a request gives it, not yet held against the key of the table or index. At
+ * A key condition as a request gives it, not yet checked against the key of the table or index. At
  * most one clause is about the same attribute.
  *
  * @param form how the request gives it, which messages depend on
@@ -32,7 +32,7 @@ public record UnboundKeyCondition(Form form, List<Clause> clauses) {
     }
 
     /**
-     * Holds the condition against a key.
+     * Checks the condition against a key.
      *
      * @throws ApiException (validation) if this is not a condition on the key, or a value can not
      *     be the value of its key attribute
@@ -41,7 +41,10 @@ public record UnboundKeyCondition(Form form, List<Clause> clauses) {
         return new KeyConditionBinder(this, key, Optional.empty()).bind();
     }
 
-    /** The same for the key of the secondary index of that name, which is told of empty values. */
+    /**
+     * Checks the condition against the key of a secondary index. Errors for empty values name the
+     * index.
+     */
     public KeyCondition bindToIndex(String index, KeyAttributes key) {
         return new KeyConditionBinder(this, key, Optional.of(index)).bind();
     }

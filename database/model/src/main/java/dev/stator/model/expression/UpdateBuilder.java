@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the update of a statement, with the same rules for operands and paths as those of an
- * UpdateExpression.
+ * Builds the update of a PartiQL statement, with the same rules for operands and paths as those of
+ * an UpdateExpression.
  */
 public final class UpdateBuilder {
     private static final int MAX_OPERATORS = 300;
@@ -58,7 +58,7 @@ public final class UpdateBuilder {
         return functions.arithmetic(TokenKind.MINUS, left, right);
     }
 
-    /** There is no such thing as a sign; the refusal comes with the update. */
+    /** Records an error, since updates have no unary sign. {@link #build} throws it. */
     public UpdateOperand signed(String sign, UpdateOperand operand) {
         problems.addSemanticError(OperandTypes.wrongNumber(sign, 1));
         return operand;
@@ -83,9 +83,9 @@ public final class UpdateBuilder {
     }
 
     /**
-     * The update.
+     * Builds the update.
      *
-     * @throws ApiException (validation) if an operand can not be one, or two paths collide
+     * @throws ApiException (validation) if an operand is invalid, or two paths collide
      */
     public UpdateExpression build() {
         problems.refuseAny();

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  * elements of the list before the update.
  */
 final class UpdateEvaluator {
-    /** Lists and maps inside one another, that of the top-level attribute included. */
+    /** The deepest nesting of lists and maps, including the top-level attribute. */
     private static final int MAX_NESTING = ValueRules.MAX_LEVELS - 1;
 
     private final UpdateExpression update;
     private final Item image;
     private final SequencedMap<String, AttributeValue> attributes;
 
-    /** What happens inside of lists and maps, by top-level attribute. */
+    /** The edits within lists and maps, by top-level attribute. */
     private final SequencedMap<String, DocumentEdit> nested = new LinkedHashMap<>();
 
     /** The elements of the lists that earlier actions have set. Each takes a byte of the item. */
@@ -93,7 +93,7 @@ final class UpdateEvaluator {
         edit.replaceWith(value);
     }
 
-    /** What a path goes through must be there, maps for names and lists for indexes. */
+    /** Checks that the path's parent exists: a map for a name, or a list for an index. */
     private void requireParent(DocumentPath path) {
         if (path.isTopLevel()) {
             return;
@@ -115,7 +115,8 @@ final class UpdateEvaluator {
     }
 
     /**
-     * Constants are not checked before, and what is copied may come to stand deeper than it was.
+     * Checks the nesting depth. Constants have not been checked yet, and a copied value may end up
+     * deeper than it was.
      */
     private static void requireNesting(DocumentPath path, AttributeValue value) {
         if (path.elements().size() + nesting(value) > MAX_NESTING) {
@@ -189,7 +190,7 @@ final class UpdateEvaluator {
         return new AttributeValue.N(isSum ? Numbers.add(a, b) : Numbers.subtract(a, b));
     }
 
-    /** What ADD makes of a value that is there. */
+    /** Returns the result of ADD on an existing value. */
     private AttributeValue sum(AttributeValue old, AttributeValue added) {
         if (old instanceof AttributeValue.N && added instanceof AttributeValue.N) {
             return arithmetic(old, added, true);
@@ -218,7 +219,7 @@ final class UpdateEvaluator {
         return union;
     }
 
-    /** What DELETE leaves of a set; null if nothing, for there are no empty sets. */
+    /** Returns the set after DELETE, or null if no member remains, since sets cannot be empty. */
     private @Nullable AttributeValue difference(AttributeValue old, AttributeValue deleted) {
         if (old instanceof AttributeValue.StringSet(var a)
                 && deleted instanceof AttributeValue.StringSet(var b)) {

@@ -21,8 +21,8 @@ public record UpdateExpression(
         List<DeleteAction> deletes) {
 
     /**
-     * Where the update came from. AttributeUpdates word their errors differently, and the room that
-     * UpdateItem wants beside the item is not wanted of a statement.
+     * Where the update came from. AttributeUpdates word their errors differently, and UpdateItem's
+     * additional size check does not apply to a statement.
      */
     public enum Origin {
         EXPRESSION,
@@ -86,7 +86,7 @@ public record UpdateExpression(
      * The item after the update.
      *
      * @param image the item before, or null if there is none
-     * @param key the key attributes, with which an item begins that is created
+     * @param key the key attributes, from which a new item starts
      * @return null if there is no item and the update would only take something away from one
      * @throws ApiException (validation) if the update does not fit the item; nothing is changed
      */
@@ -98,10 +98,10 @@ public record UpdateExpression(
     }
 
     /**
-     * What UPDATED_OLD answers of the item before the update, and UPDATED_NEW of the item after it:
-     * what there is at the paths of the actions. So an element that was set beyond the end of a
-     * list is missing in UPDATED_NEW, and where a list element was removed UPDATED_NEW shows the
-     * one that moved there.
+     * Returns the values at the paths of the actions: UPDATED_OLD for the old image, and
+     * UPDATED_NEW for the new one. So an element that was set beyond the end of a list is missing
+     * in UPDATED_NEW, and where a list element was removed UPDATED_NEW shows the one that moved
+     * there.
      *
      * @return empty if there is nothing at any path
      */

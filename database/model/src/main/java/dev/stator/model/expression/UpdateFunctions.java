@@ -15,7 +15,7 @@ final class UpdateFunctions {
     private static final String IF_NOT_EXISTS = "if_not_exists";
     private static final String LIST_APPEND = "list_append";
 
-    /** Stands in for a call with a problem. */
+    /** Replaces an invalid call, so that parsing can continue. */
     private static final UpdateOperand NO_OPERAND =
             new UpdateOperand.Constant(AttributeValue.Null.INSTANCE);
 
@@ -118,7 +118,9 @@ final class UpdateFunctions {
         return new UpdateOperand.Constant(value);
     }
 
-    /** ADD and DELETE alone call the types so. */
+    /**
+     * Returns the type's name in the error messages of ADD and DELETE, which alone use long names.
+     */
     private static String longTypeName(AttributeValue value) {
         return switch (value) {
             case AttributeValue.S ignored -> "STRING";

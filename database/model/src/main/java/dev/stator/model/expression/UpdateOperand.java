@@ -18,7 +18,7 @@ public sealed interface UpdateOperand {
 
     record Minus(UpdateOperand left, UpdateOperand right) implements UpdateOperand {}
 
-    /** Gives every path that is read. */
+    /** Visits every path that is read. */
     default void forEachPath(Consumer<DocumentPath> action) {
         switch (this) {
             case Path(DocumentPath path) -> action.accept(path);

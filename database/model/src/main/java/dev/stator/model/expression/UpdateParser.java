@@ -73,7 +73,7 @@ final class UpdateParser {
         do {
             action(section);
         } while (reader.skipIf(TokenKind.COMMA));
-        // Found when the section has been read: what is wrong inside comes first.
+        // A duplicate section is reported at its end, so errors within it come first.
         if (!sections.add(section)) {
             problems.addUsageError(
                     reader.position(),

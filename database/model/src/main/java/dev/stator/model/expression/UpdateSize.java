@@ -5,10 +5,12 @@ import dev.stator.model.ItemSize;
 import dev.stator.model.Utf8;
 
 /**
- * How much the SET actions of UpdateItem would write if each of their values came into the item: no
- * more than an item may hold, however small it stays. For each action that is the name of the
- * attribute and every value given, as often as it is used; paths that are read do not count. Not
- * documented; found by bisecting the size at which the service refuses updates (November 2026).
+ * Computes the size of an update's SET actions. It must not exceed the limit for an item, even if
+ * the resulting item is small.
+ *
+ * <p>Each action counts the name of its attribute and each use of a constant; paths that are read
+ * do not count. This is not documented. It was found by bisecting the size at which the service
+ * refuses updates (November 2026).
  */
 public final class UpdateSize {
     private UpdateSize() {}

@@ -2,13 +2,13 @@ package dev.stator.model.history;
 
 import java.util.OptionalLong;
 
-/** What was asked of one item, and what it makes of the item where its condition holds. */
+/** A request on one item, with its effect on the item if its condition holds. */
 public sealed interface ItemCall {
     Guard guard();
 
     ItemImage after(ItemImage before);
 
-    /** The value that it writes, if it does. */
+    /** Returns the token that the call writes as the item's value, if any. */
     default OptionalLong token() {
         return OptionalLong.empty();
     }

@@ -3,7 +3,7 @@ package dev.stator.model.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call and what came of it.
+ * One call and its outcome.
  *
  * @param number in the order of the calls of the whole history
  * @param calledNanos when the client sent it
@@ -20,9 +20,9 @@ public record ItemOperation(
     }
 
     /**
-     * What the item is after the call, if it takes effect on this image.
+     * Returns the item after the call takes effect on this image.
      *
-     * @return null where it would then have ended differently
+     * @return null if that contradicts the call's outcome
      */
     public @Nullable ItemImage applyTo(ItemImage before) {
         boolean holds = call.guard().holds(before);

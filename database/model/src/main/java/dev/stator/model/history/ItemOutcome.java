@@ -3,7 +3,8 @@ package dev.stator.model.history;
 import java.util.Optional;
 
 /**
- * What a client learned of a call. Calls of which it learned that nothing was done are left out.
+ * The outcome of a call, as its client saw it. Calls that are known not to have run are left out of
+ * histories.
  */
 public sealed interface ItemOutcome {
 
@@ -21,6 +22,6 @@ public sealed interface ItemOutcome {
     /** The condition did not hold. */
     record ConditionFailed() implements ItemOutcome {}
 
-    /** It was done at some time after the call, however late, or it never was. */
+    /** The call may take effect at any time after it was sent, or never. */
     record Unknown() implements ItemOutcome {}
 }

@@ -12,34 +12,34 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the calls on one item could have taken effect one after the other, each at a moment
+ * Checks that the calls on one item could have taken effect one after the other, each at a time
  * between its call and its end, so that every outcome is what it was (Herlihy and Wing,
- * "Linearizability", 1990). A call whose outcome is unknown may have taken effect at any moment
- * after it was made, or never.
+ * "Linearizability", 1990). A call whose outcome is unknown may have taken effect at any time after
+ * it was made, or never.
  *
  * <p>Just-in-time linearization (Lowe, "Testing for linearizability", 2017): the history is walked
  * through once, with the set of all states that the item can be in and, for each, which of the
- * calls under way have taken effect. A call is given effect only when another one's end, or its
+ * calls in flight have taken effect. A call is given effect only when another one's end, or its
  * own, makes it matter. What keeps the set small:
  *
  * <ul>
  *   <li>A call that is known to have changed nothing takes effect as soon as it fits.
- *   <li>Of two possibilities that differ only in that one has used up more calls of unknown
- *       outcome, that one is dropped: it allows nothing that the other does not.
+ *   <li>Of two states that differ only in that one has used up more calls of unknown outcome, that
+ *       one is dropped: it allows nothing that the other does not.
  *   <li>Of equal calls of unknown outcome the one that was made first takes effect first: from then
  *       on nothing tells them apart.
  * </ul>
  *
  * <p>The worst case remains exponential (the problem is NP-complete); beyond a bound of the work
- * the checker gives up and says so.
+ * the checker gives up and reports the history as undecided.
  */
 public final class LinearizabilityChecker {
     static final int STATES_MAX = 200_000;
 
-    /** Comparisons of two possibilities at most, for one item: some seconds. */
+    /** Bounds the comparisons of states for one item, to a few seconds of work. */
     static final long COMPARISONS_MAX = 50_000_000;
 
-    /** What was found. */
+    /** The result of a check. */
     public sealed interface Result {
         record Linearizable() implements Result {}
 
@@ -56,7 +56,7 @@ public final class LinearizabilityChecker {
     private final Effort effort = new Effort();
     private SearchStates states = new SearchStates(unknown, effort);
 
-    /** What was done so far for the item. */
+    /** The work spent on the item so far. */
     static final class Effort {
         long comparisons;
     }
@@ -95,7 +95,10 @@ public final class LinearizabilityChecker {
         return new Result.Linearizable();
     }
 
-    /** Calls and ends in their order; of one time, calls come first, which allows more. */
+    /**
+     * Returns calls and ends in time order. At equal times calls come first, which allows more
+     * orders.
+     */
     private List<CallEvent> events() {
         List<CallEvent> events = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
@@ -113,7 +116,7 @@ public final class LinearizabilityChecker {
     }
 
     /**
-     * The possibilities in which the call has taken effect by its end.
+     * Returns the states in which the call has taken effect by its end.
      *
      * @return empty where there are too many to try
      */
@@ -148,7 +151,10 @@ public final class LinearizabilityChecker {
         }
     }
 
-    /** Lets a call take effect; null where it cannot, or where nothing would come of it. */
+    /**
+     * Lets a call take effect. Returns null if it cannot, or if its outcome is unknown and it
+     * changes nothing.
+     */
     private @Nullable SearchState linearize(SearchState from, int operation) {
         if (from.effective().get(operation) || comesAfterAnEqual(from, operation)) {
             return null;

@@ -4,9 +4,9 @@ import dev.stator.model.Item;
 import java.util.Optional;
 
 /**
- * An item as a client was shown it.
+ * An item as a client has read it.
  *
- * @param writeId of the call that made it so; zero where there is no item
+ * @param writeId the id of its last write; zero if the item is absent
  */
 public record ObservedItem(ItemImage image, long writeId) {
     public static final ObservedItem ABSENT = new ObservedItem(ItemImage.ABSENT, 0);

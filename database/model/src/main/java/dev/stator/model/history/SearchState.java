@@ -3,9 +3,9 @@ package dev.stator.model.history;
 import java.util.BitSet;
 
 /**
- * What may be at one moment of a history.
+ * A state in which the item may be at one point of a history.
  *
- * @param effective the calls under way that have taken effect; never changed
+ * @param effective the calls in flight that have taken effect; never changed
  */
 record SearchState(ItemImage image, BitSet effective) {
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A set of possibilities, without those that another one makes superfluous: the same item, the same
- * known calls in effect, and of the calls with unknown outcome a part of those used.
+ * A set of search states without dominated ones. A state dominates another if it has the same item,
+ * the same calls of known outcome in effect, and a subset of the calls of unknown outcome.
  */
 final class SearchStates {
     private final BitSet unknown;
@@ -52,7 +52,7 @@ final class SearchStates {
     }
 
     /**
-     * @return false where it, or one that makes it superfluous, is there already
+     * @return false if the set already has this state, or one that dominates it
      */
     boolean add(SearchState state) {
         BitSet known = (BitSet) state.effective().clone();

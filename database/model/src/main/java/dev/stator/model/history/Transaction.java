@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * One request, of one item or of several, by the versions of items that it read and made. A version
- * is named by the identifier of the write that made it, the absence of an item by {@link #ABSENT}.
+ * A request on one or more items, described by the versions that it read and wrote. A version is
+ * the id of its write, or {@link #ABSENT} for an absent item.
  *
- * @param name for people
- * @param reads the version that each item must have been when the request took effect
- * @param writes the version that it made of each item
+ * @param name a label for reports
+ * @param reads the version that each item must have had when the request took effect
+ * @param writes the version that it wrote of each item
  */
 public record Transaction(
         String name,
@@ -19,10 +19,10 @@ public record Transaction(
         Completion completion) {
     public static final long ABSENT = 0;
 
-    /** What the client learned of it. */
+    /** The outcome that the client saw. */
     public enum Completion {
         DONE,
-        /** It was done at some time, or will be, or never is. */
+        /** The request may have taken effect, may do so later, or may never. */
         UNKNOWN,
         NOT_DONE
     }

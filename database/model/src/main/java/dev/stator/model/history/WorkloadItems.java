@@ -6,17 +6,17 @@ import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
 import java.util.OptionalLong;
 
-/** Items of the workloads: between the form of the API and that of the checkers. */
+/** Converts the workloads' items between the form of the API and that of the checkers. */
 public final class WorkloadItems {
     public static final String PARTITION_KEY = "pk";
     public static final String SORT_KEY = "sk";
 
-    /** The token of the write that set it. */
+    /** The attribute with the token of the write that set the value. */
     public static final String VALUE = "v";
 
     public static final String COUNT = "n";
 
-    /** The identifier of the call that made the item what it is. */
+    /** The attribute with the id of the item's last write. */
     public static final String WRITE = "w";
 
     /** Makes some items large. */
@@ -40,7 +40,7 @@ public final class WorkloadItems {
     }
 
     /**
-     * @param writeId of the call that is to make it so
+     * @param writeId the id of the call that writes the item
      */
     public static Item item(ItemKey key, ItemImage image, long writeId, int paddingBytes) {
         AttributesBuilder item = withKey(key);
@@ -85,13 +85,13 @@ public final class WorkloadItems {
                 && (key.sort().isEmpty() || text(item, SORT_KEY).equals(key.sort()));
     }
 
-    /** Whether what is not looked at otherwise is as it was written. */
+    /** Returns whether the padding, which the checkers otherwise ignore, is as it was written. */
     public static boolean isIntact(Item item) {
         return item.get(PADDING) == null
                 || text(item, PADDING).equals(PAD.repeat(text(item, PADDING).length()));
     }
 
-    /** The call that made the item what it is; zero where none says so. */
+    /** Returns the id of the item's last write; zero if the item has none. */
     public static long writeId(Item item) {
         return item.get(WRITE) instanceof AttributeValue.N(DecimalNumber number)
                 ? number.value().longValueExact()

@@ -1,5 +1,5 @@
 /**
- * What clients asked and were answered: the material of the checkers, whether the cluster is
+ * Histories of clients' calls and their outcomes: the input of the checkers, whether the cluster is
  * simulated or real. One of them is here, {@link dev.stator.model.history.LinearizabilityChecker}.
  */
 @NullMarked

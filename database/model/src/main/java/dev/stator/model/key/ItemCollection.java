@@ -22,12 +22,12 @@ public final class ItemCollection {
         return of(List.of(partitionKey));
     }
 
-    /** Of an index whose partition key has several attributes. */
+    /** Returns the collection of a partition key with several attributes, as an index may have. */
     public static ItemCollection of(List<AttributeValue> partitionKey) {
         return new ItemCollection(PlacementKey.writeCollection(partitionKey).toByteArray());
     }
 
-    /** The part with this value of the first (or next) sort-key attribute, where more follow. */
+    /** Narrows the collection to one value of the next attribute of a multi-attribute sort key. */
     public ItemCollection under(AttributeValue sortKey) {
         return new ItemCollection(withComponent(sortKey));
     }
@@ -58,14 +58,14 @@ public final class ItemCollection {
         return range(withComponent(sortKey), end(prefix));
     }
 
-    /** Both bounds belong to it. Nothing is in it where they are in the wrong order. */
+    /** Returns the range including both bounds. It is empty if they are in the wrong order. */
     public KeyRange between(AttributeValue low, AttributeValue high) {
         byte[] from = withComponent(low);
         byte[] to = withComponent(high);
         return Arrays.compareUnsigned(from, to) > 0 ? nothing() : range(from, end(to));
     }
 
-    /** For strings and binary values. */
+    /** Returns the keys whose string or binary sort key has this prefix. */
     public KeyRange beginsWith(AttributeValue start) {
         BinaryWriter writer = startWriter();
         KeyComponent.writePrefix(writer, start);

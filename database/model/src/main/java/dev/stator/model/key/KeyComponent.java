@@ -79,7 +79,9 @@ final class KeyComponent {
         };
     }
 
-    /** The text as the reader of strings wants it: with its length first. */
+    /**
+     * Returns the unescaped text with a length prefix, as {@link BinaryReader#readString} expects.
+     */
     private static byte[] asString(BinaryReader reader) {
         BinaryWriter text = readEscaped(reader);
         BinaryWriter withLength = new BinaryWriter(text.size() + Long.BYTES);

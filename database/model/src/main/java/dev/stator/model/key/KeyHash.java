@@ -30,7 +30,10 @@ public final class KeyHash {
     private static final int NEGATIVE_END = 0x66;
     private static final int PAIRS_MAX = 20;
 
-    /** Has digested what every key begins with; only copies of it digest more. */
+    /**
+     * A digest that has consumed the common prefix. It is cloned for each key, and never updated
+     * itself.
+     */
     private static final MessageDigest SALTED = salted();
 
     private KeyHash() {}

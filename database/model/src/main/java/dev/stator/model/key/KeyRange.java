@@ -60,7 +60,9 @@ public record KeyRange(PlacementKey from, @Nullable PlacementKey to) {
         return Optional.of(new KeyRange(highestFrom, lowestTo));
     }
 
-    /** Cuts all keys into contiguous ranges that hold equal shares of the hash space, in order. */
+    /**
+     * Splits all keys into contiguous ranges that hold equal shares of the hash space, in order.
+     */
     public static List<KeyRange> splitEvenly(int count) {
         List<KeyRange> ranges = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

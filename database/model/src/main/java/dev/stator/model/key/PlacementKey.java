@@ -61,7 +61,7 @@ public record PlacementKey(Bytes bytes) implements Comparable<PlacementKey> {
         return new PlacementKey(writer.toBytes());
     }
 
-    /** What all keys with this partition key begin with, and only they. */
+    /** Writes the prefix that exactly the keys with this partition key share. */
     static BinaryWriter writeCollection(List<AttributeValue> partitionKey) {
         BinaryWriter writer = new BinaryWriter(64);
         writer.writeRaw(KeyHash.of(partitionKey).unsafeArray(), 0, HASH_BYTES);
@@ -71,15 +71,14 @@ public record PlacementKey(Bytes bytes) implements Comparable<PlacementKey> {
         return writer;
     }
 
-    /** The smallest key greater than this one: where a page begins that goes on after it. */
+    /** Returns the smallest key above this one, at which the next page begins. */
     public PlacementKey next() {
         return new PlacementKey(Bytes.wrap(Arrays.copyOf(bytes.unsafeArray(), bytes.size() + 1)));
     }
 
     /**
-     * What all keys with the same partition key begin with, and only they: it names the item
-     * collection. Of keys only whose partition key has one attribute, as those of items and of
-     * local indexes have.
+     * Returns the prefix that identifies the key's item collection. The partition key must have one
+     * attribute, as in tables and local indexes.
      *
      * @throws MalformedEncodingException if this is not such a key
      */
@@ -108,7 +107,7 @@ public record PlacementKey(Bytes bytes) implements Comparable<PlacementKey> {
         return new PlacementKey(Bytes.copyOf(bytes.unsafeArray(), 0, common + 1));
     }
 
-    /** The hash of the partition key; of a bound, as much as it has of one, in the high bits. */
+    /** Returns the hash of the partition key. A shorter bound is padded with zeros. */
     public long hash() {
         long hash = 0;
         for (int i = 0; i < HASH_BYTES; i++) {
@@ -137,7 +136,10 @@ public record PlacementKey(Bytes bytes) implements Comparable<PlacementKey> {
         return bytes.compareTo(other.bytes);
     }
 
-    /** Written out, since every request looks for some: what is linked for a record is slower. */
+    /**
+     * This is written by hand, since every request looks keys up and a record's generated method is
+     * slower.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof PlacementKey that && bytes.equals(that.bytes);

@@ -5,10 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * XXH64 with seed 0 (xxHash specification, "XXH64 algorithm description"). It spreads partition
- * keys over the hash space; it does not have to resist an adversary, whose keys would only make
- * their own table uneven. Part of the format of placement keys: never to change. It also tells the
- * tokens of one statement from those of another.
+ * XXH64 with seed 0 (xxHash specification, "XXH64 algorithm description"). It does not resist an
+ * adversary. Its results leave the process, for example in the tokens of statements, so it must
+ * never change.
  */
 public final class XxHash64 {
     private static final VarHandle INT =

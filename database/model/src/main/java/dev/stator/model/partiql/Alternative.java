@@ -10,13 +10,13 @@ import java.util.SequencedSet;
 import java.util.stream.Stream;
 
 /**
- * One of the ways in which a WHERE clause can hold, as a list of conditions that all have to.
+ * One alternative of a WHERE clause: a conjunction of conditions.
  *
- * @param partition the values that the partition key is to equal
+ * @param partition the values that the partition key must equal
  * @param sort the conditions on the sort key
- * @param isIndexable false where it says of a key attribute what no read can be made of
- * @param misuses what it does with key attributes and no filter may do
- * @param filterAttributes the attributes of the conditions that are not of the key, in their order
+ * @param isIndexable false if a condition on a key attribute cannot be turned into a key range
+ * @param misuses its uses of key attributes that no filter may have
+ * @param filterAttributes the attributes of the other conditions, in their order
  * @param filters whether there are such conditions
  */
 record Alternative(
@@ -72,7 +72,10 @@ record Alternative(
         return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
-    /** Whether it is a read of one partition key: several conditions on the sort key are none. */
+    /**
+     * Returns whether it can be read by key: it has one partition key, and at most one condition on
+     * the sort key.
+     */
     boolean isKeyed() {
         return isIndexable && partition.size() == 1 && sort.size() <= 1;
     }

@@ -8,10 +8,11 @@ import dev.stator.model.expression.Operand;
 import java.util.List;
 
 /**
- * Conditions on keys that are compared with a truth value, as in {@code pk = 'a' = true}. Where the
- * statement is read by key, the service takes the condition itself for a comparison with true,
- * whichever the comparison is, and finds nothing for one with false (observed on it, November
- * 2026). Elsewhere they mean what they say.
+ * Rewrites key conditions that are compared with a boolean, as in {@code pk = 'a' = true}.
+ *
+ * <p>If the statement is read by key, the service ignores whether the operator is {@code =} or
+ * {@code <>}. A comparison with true is the condition itself, and one with false matches nothing
+ * (observed in November 2026). In other statements they have their usual meaning.
  */
 final class BooleanKeyComparisons {
     private static final Condition NEVER =
@@ -22,7 +23,7 @@ final class BooleanKeyComparisons {
 
     private BooleanKeyComparisons() {}
 
-    /** The clause as it is read. */
+    /** Returns the rewritten clause if that can be read by key, and else the original. */
     static Condition resolve(Condition where, KeyAttributes key) {
         Condition resolved = resolved(where, key);
         return resolved.equals(where) || !KeyBranches.of(resolved, key).isKeyed()

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A statement with its parameters, translated to what other requests are made of. What it means for
- * the table is not known yet.
+ * A statement with its parameters bound, translated to the conditions and updates that other
+ * requests use. It has not been checked against the table yet.
  */
 public sealed interface BoundStatement {
 
     /**
      * Binds a statement to its parameters.
      *
-     * @throws ApiException (validation) if there are too few of them, or the statement can not be
+     * @throws ApiException (validation) if there are too few of them, or the statement is invalid
      */
     static BoundStatement bind(Statement statement, List<AttributeValue> parameters) {
         Literals literals = new Literals(parameters);
@@ -38,7 +38,7 @@ public sealed interface BoundStatement {
             case Statement.Insert insert ->
                     new Insert(insert.source(), literals.item(insert.item()));
             case Statement.Update update -> {
-                // What is wrong with the condition is told first, wherever it stands.
+                // Errors in the condition are reported first, wherever it stands.
                 Optional<Condition> where = condition(update.where(), literals);
                 yield new Update(
                         update.source(),
@@ -81,7 +81,7 @@ public sealed interface BoundStatement {
         return orderings;
     }
 
-    /** What stands where the name of an attribute should. */
+    /** Describes a term that stands where an attribute name is expected. */
     private static String found(Term term) {
         String what =
                 switch (term) {
@@ -102,7 +102,7 @@ public sealed interface BoundStatement {
         return returning;
     }
 
-    /** What the statement is about. */
+    /** Returns the table or index of the statement. */
     Source source();
 
     /**
@@ -131,7 +131,7 @@ public sealed interface BoundStatement {
     /** Creates an item. */
     record Insert(Source source, Item item) implements BoundStatement {
         /**
-         * Refuses an item without its key, in the words that hold outside of transactions.
+         * Refuses an item without its key, with the message used outside of transactions.
          *
          * @throws ApiException (validation)
          */
@@ -150,7 +150,7 @@ public sealed interface BoundStatement {
         }
     }
 
-    /** Changes an item that there is. */
+    /** Changes an existing item. */
     record Update(
             Source source,
             UpdateExpression update,

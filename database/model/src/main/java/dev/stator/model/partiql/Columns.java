@@ -16,13 +16,13 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a SELECT lists. Other than a projection, which leaves values where they are in the item, it
- * makes an attribute of each value: {@code SELECT a.b[0]} answers {@code b[0]}.
+ * The select list of a SELECT. Unlike a projection, which leaves values nested, it returns each
+ * value as a top-level attribute: {@code SELECT a.b[0]} returns {@code b[0]}.
  */
 public final class Columns {
     private final SequencedMap<String, DocumentPath> paths;
 
-    /** Where something is listed that is no attribute, such as COUNT(*). */
+    /** The position of the first column that is not an attribute, such as COUNT(*). */
     private final @Nullable Position notAttribute;
 
     private Columns(SequencedMap<String, DocumentPath> paths, @Nullable Position notAttribute) {
@@ -48,7 +48,8 @@ public final class Columns {
     }
 
     /**
-     * Refuses what can not be listed. The service does so only when it has found what is read.
+     * Refuses columns that are not attributes. The service does so only when it has found the table
+     * or index.
      *
      * @throws ApiException (validation)
      */
@@ -58,7 +59,7 @@ public final class Columns {
         }
     }
 
-    /** From the last name of a path on. */
+    /** Returns a column's name: the last name of its path, and the list indexes after that. */
     private static String name(DocumentPath path) {
         StringBuilder name = new StringBuilder(path.attribute());
         for (Element element : path.elements()) {

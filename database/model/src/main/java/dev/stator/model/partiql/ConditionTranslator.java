@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Makes the condition of a WHERE clause. */
+/** Translates a WHERE clause to a condition. */
 final class ConditionTranslator {
     private final Literals literals;
     private final ConditionBuilder builder = ConditionBuilder.forStatement();
@@ -23,7 +23,7 @@ final class ConditionTranslator {
     /**
      * The condition that a term stands for.
      *
-     * @throws ApiException (validation) if it is none, or one that can not be
+     * @throws ApiException (validation) if the term is not a valid condition
      */
     static Condition translate(Term where, Literals literals) {
         ConditionTranslator translator = new ConditionTranslator(literals);
@@ -36,7 +36,7 @@ final class ConditionTranslator {
     }
 
     /**
-     * @param refusal what is said of something that is no condition
+     * @param refusal the error message if the term is not a condition
      */
     private Condition condition(Term term, String refusal) {
         return switch (term) {
@@ -52,7 +52,10 @@ final class ConditionTranslator {
         };
     }
 
-    /** There can be thousands of them, one inside of the other, before they are counted. */
+    /**
+     * Translates nested NOTs in a loop, since thousands can get here before the limit on operators
+     * is checked.
+     */
     private Condition negation(Term.Not outermost) {
         Term term = outermost;
         int negations = 0;
@@ -88,7 +91,7 @@ final class ConditionTranslator {
                 "Unsupported operator in Condition Expression. Operator: " + term.kind());
     }
 
-    /** All that the same operator holds together, from left to right. */
+    /** Flattens a chain of ANDs or of ORs into its operands, from left to right. */
     private List<Condition> chain(Term.Infix last) {
         Deque<Term> terms = new ArrayDeque<>();
         Term rest = last;
@@ -112,7 +115,7 @@ final class ConditionTranslator {
 
     private Condition combined(Term term, String operator, String refusal) {
         if (term instanceof Term.Call call && ConditionBuilder.returnsValue(call.function())) {
-            var _ = operand(call); // Its mistakes come first.
+            var _ = operand(call); // Its errors come first.
             return builder.sizeAsCondition(operator);
         }
         return condition(term, refusal);
@@ -127,7 +130,7 @@ final class ConditionTranslator {
                 switch (in.candidates()) {
                     case Term.Sequence(List<Term> elements, Position _) -> elements;
                     case Term.Bag(List<Term> members, Position _) -> members;
-                    // A single one in parentheses is not told from one without.
+                    // The parser drops the parentheses around a single candidate.
                     case Term.Text text -> List.of(text);
                     case Term.Numeral numeral -> List.of(numeral);
                     default -> List.of();
@@ -205,7 +208,7 @@ final class ConditionTranslator {
         return operands;
     }
 
-    /** A condition that something is compared with is a boolean. */
+    /** Translates an operand. A condition in this position has a boolean value. */
     private Operand operand(Term term) {
         return switch (term) {
             case Term.Path path -> new Operand.Path(Paths.of(path));

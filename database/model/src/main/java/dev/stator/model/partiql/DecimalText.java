@@ -1,12 +1,11 @@
 package dev.stator.model.partiql;
 
 /**
- * How statements read numbers: as decimals whose exponent and scale are integers of 32 bits. What
- * does not fit these can not be converted at all; what fits is then held against the rules for
- * numbers.
+ * Checks that a number in a statement has an exponent and a scale that fit in 32 bits. Otherwise it
+ * is not a valid token. The API's rules for numbers are checked later.
  */
 final class DecimalText {
-    /** More digits, without zeros in front, are not an integer of 32 bits. */
+    /** An exponent with more digits, leading zeros aside, does not fit in 32 bits. */
     private static final int EXPONENT_DIGITS_MAX = 10;
 
     private DecimalText() {}

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What is known of a part of a WHERE clause that {@link KeyBranches} takes apart.
+ * The alternatives into which {@link KeyBranches} expands a part of a WHERE clause.
  *
  * @param listed the first alternatives
- * @param count of all of them
- * @param partitions all values that one of them wants the partition key to have
- * @param sorts all conditions that one of them has on the sort key
- * @param isIndexable whether each is a read by key, but for a partition key that it may lack
+ * @param count the number of all alternatives
+ * @param partitions the partition key values of all alternatives
+ * @param sorts the sort key conditions of all alternatives
+ * @param isIndexable whether each can be read by key, once it has a partition key
  * @param namesPartition whether each gives the partition key a value
- * @param splits whether an OR with this is no filter
+ * @param splits whether an OR with this part becomes separate reads rather than a filter
  */
 record Disjunction(
         List<Alternative> listed,
@@ -26,7 +26,10 @@ record Disjunction(
         boolean isIndexable,
         boolean namesPartition,
         boolean splits) {
-    /** Alternatives that are looked at; there may be as many as two to the power of the ORs. */
+    /**
+     * Bounds the alternatives that are kept, since their number can grow exponentially with the
+     * ORs.
+     */
     private static final int LISTED_MAX = 200;
 
     static Disjunction of(Alternative alternative, boolean splits) {
@@ -76,7 +79,7 @@ record Disjunction(
         return union;
     }
 
-    /** Whether no alternative of the one differs from one of the other. */
+    /** Returns whether a conjunction of the two parts gives no alternative two different values. */
     private static <T> boolean agree(Set<T> first, Set<T> second) {
         return first.isEmpty() || second.isEmpty() || union(first, second).size() == 1;
     }

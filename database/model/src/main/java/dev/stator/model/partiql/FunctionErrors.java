@@ -7,7 +7,6 @@ import java.util.Set;
 
 /** The refusals of functions that are called where they do not belong. */
 final class FunctionErrors {
-    /** Functions of many items. */
     private static final Set<String> AGGREGATES = Set.of("avg", "count", "max", "min", "sum");
 
     private FunctionErrors() {}
@@ -16,7 +15,7 @@ final class FunctionErrors {
         return AGGREGATES.contains(function);
     }
 
-    /** To be called before the arguments are looked at. */
+    /** Refuses an aggregate function. This check must precede those of the arguments. */
     static void refuseAggregate(Term.Call call) {
         if (isAggregate(call.function())) {
             throw ApiException.validation(

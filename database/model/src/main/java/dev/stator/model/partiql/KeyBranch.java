@@ -12,9 +12,9 @@ import java.util.Optional;
  *
  * @param partition the value of the partition key
  * @param range of the keys that can meet it
- * @param key where it names a whole key
- * @param filters whether it says anything else
- * @param filterAttributes the attributes of all else that it says, in their order
+ * @param key present if it names a complete primary key
+ * @param filters whether it has other conditions
+ * @param filterAttributes the attributes of these conditions, in their order
  * @param refusal what is wrong with its values or with its filter
  */
 record KeyBranch(
@@ -28,7 +28,7 @@ record KeyBranch(
         filterAttributes = List.copyOf(filterAttributes);
     }
 
-    /** Whether it says nothing but what the key is. */
+    /** Returns whether it names a complete primary key, and has no other condition. */
     boolean isKeyAlone() {
         return key.isPresent() && !filters;
     }

@@ -22,13 +22,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Takes a WHERE clause apart into alternatives, as far as keys are concerned, as the service does
- * (observed on it, November 2026): {@code pk IN [1, 2] AND (sk = 3 OR sk > 5)} has four. An OR that
- * names no key attribute is a filter, and so is all that is negated.
+ * Decides whether a WHERE clause can be read by key, and by which key ranges.
  *
- * <p>The clause is read by key if each alternative gives the partition key one value and has at
- * most one condition on the sort key, which a range of keys meets. Two of them, {@code sk >= 3 AND
- * sk <= 5}, are none; BETWEEN is one.
+ * <p>It expands the conditions on keys into alternatives, as the service does (observed in November
+ * 2026): {@code pk IN [1, 2] AND (sk = 3 OR sk > 5)} has four. An OR that names no key attribute
+ * stays a filter, and so does any negation.
+ *
+ * <p>The clause is read by key if each alternative gives the partition key one value, and has at
+ * most one range condition on the sort key. BETWEEN is one condition; {@code sk >= 3 AND sk <= 5}
+ * is two, and so does not qualify.
  */
 final class KeyBranches {
 
@@ -43,15 +45,15 @@ final class KeyBranches {
     }
 
     /**
-     * Takes a clause apart.
+     * Expands a clause into alternatives.
      *
-     * @throws ApiException (validation) if a read by key is of a value that its key can not have
+     * @throws ApiException (validation) if a key value has the wrong type
      */
     static KeyBranches of(Condition where, KeyAttributes key) {
         KeyBranches branches = new KeyBranches(where, key);
         for (Alternative alternative : branches.clause.listed()) {
             if (!alternative.isKeyed()) {
-                break; // The service looks no further than to the first that is not read by key.
+                break; // The service stops at the first that is not read by key.
             }
             branches.checkTypes(alternative);
         }
@@ -221,8 +223,8 @@ final class KeyBranches {
     }
 
     /**
-     * The part of what is not read by key in which all lies that can meet the clause; empty if that
-     * may be anywhere. The service reads everything then, and finds the same.
+     * Returns a range with all matching items, for a clause that is not read by key; empty if they
+     * may be anywhere. The service scans everything for such a clause, with the same result.
      */
     Optional<KeyRange> narrowest() {
         if (!clause.namesPartition() || clause.partitions().size() != 1) {

@@ -13,12 +13,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the WHERE clause of a write says: which item is meant, and what must hold for it.
- *
- * @param key of the item
- * @param condition everything else
- */
+/** The WHERE clause of a write, split into the item's key and the remaining condition. */
 public record KeyEqualities(Item key, Optional<Condition> condition) {
 
     /**
@@ -26,7 +21,7 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
      *
      * @param key of the table
      * @throws ApiException (validation) if it does not name one item by an equality for each key
-     *     attribute, or compares what a path finds in one
+     *     attribute, or compares a path into one
      */
     public static KeyEqualities of(Optional<Condition> where, KeyAttributes key) {
         Splitter splitter = new Splitter(key, where);
@@ -40,17 +35,17 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
                                         + " attributes"));
     }
 
-    /** The same for a write in a transaction; empty where it does not name one item. */
+    /** Splits the clause of a write in a transaction; empty if it does not name one item. */
     public static Optional<KeyEqualities> ofWrite(Optional<Condition> where, KeyAttributes key) {
         Splitter splitter = new Splitter(key, where);
         return splitter.refusal == null ? splitter.result() : Optional.empty();
     }
 
     /**
-     * The same for a check; empty where it does not name an item. Of two values for a key attribute
-     * the first is the key, and the other a condition that does not hold.
+     * Splits the clause of a condition check; empty where it does not name an item. Of two values
+     * for a key attribute the first is the key, and the other a condition that does not hold.
      *
-     * @throws ApiException (validation) if it compares what a path finds in a key attribute
+     * @throws ApiException (validation) if it compares a path into a key attribute
      */
     public static Optional<KeyEqualities> ofCheck(Optional<Condition> where, KeyAttributes key) {
         Splitter splitter = new Splitter(key, where);
@@ -60,7 +55,7 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
         return splitter.result();
     }
 
-    /** Whether a key attribute is to equal a value that it can not have. */
+    /** Returns whether a key attribute is compared with a value of the wrong type. */
     public static boolean hasKeyTypeMismatch(Optional<Condition> where, KeyAttributes key) {
         return new Splitter(key, where)
                 .values.entrySet().stream()
@@ -85,13 +80,13 @@ public record KeyEqualities(Item key, Optional<Condition> condition) {
         }
     }
 
-    /** A WHERE clause being taken apart. */
+    /** Separates the equalities on key attributes from the rest of a WHERE clause. */
     private static final class Splitter {
         private final KeyAttributes key;
         private final SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
         private final List<Condition> rest = new ArrayList<>();
 
-        /** What is wrong first, of what makes it no single write. */
+        /** The first error that keeps the clause from naming a single item. */
         private @Nullable ApiException refusal;
 
         private @Nullable ApiException pathIntoKey;

@@ -11,10 +11,10 @@ import dev.stator.model.table.KeyAttribute;
 import java.util.List;
 import java.util.Optional;
 
-/** That a key attribute has a value. */
+/** An equality between a key attribute and a constant. */
 record KeyEquality(KeyAttribute attribute, AttributeValue value) {
 
-    /** What a condition says if it is an equality of a key attribute. */
+    /** Returns the equality, if the condition is one on a key attribute. */
     static Optional<KeyEquality> of(Condition condition, KeyAttributes key) {
         if (!(condition instanceof Condition.Comparison(Comparator comparator, var left, var right))
                 || comparator != Comparator.EQ) {
@@ -38,7 +38,7 @@ record KeyEquality(KeyAttribute attribute, AttributeValue value) {
         return key.attribute(path.attribute());
     }
 
-    /** The key attribute in which a condition compares something with nothing but values. */
+    /** Returns the key attribute, if the condition compares a path into it with constants only. */
     static Optional<String> comparedInside(Condition condition, KeyAttributes key) {
         return switch (condition) {
             case Condition.Comparison(var _, Operand left, Operand right) ->

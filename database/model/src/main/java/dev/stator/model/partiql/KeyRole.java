@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What one condition of a WHERE clause, which is no AND, says of the key. */
+/** Classifies one condition of a WHERE clause, other than an AND, by how it uses the key. */
 sealed interface KeyRole {
 
     /** An equality of the partition key. */
@@ -22,19 +22,19 @@ sealed interface KeyRole {
     /** A condition on the sort key that a range of keys meets. */
     record Sort(OnAttribute condition) implements KeyRole {}
 
-    /** Anything else about a key attribute: with it nothing can be read by key. */
+    /** Any other condition on a key attribute. It rules out a read by key. */
     record NotIndexable() implements KeyRole {}
 
-    /** A key attribute beside something that is no value, which no filter may have. */
+    /** A comparison of a key attribute with a non-constant, which no filter may have. */
     record Compared(String attribute) implements KeyRole {}
 
-    /** A path into a key attribute, where no document is. */
+    /** A path into a key attribute. It is invalid, since keys are scalars. */
     record IntoKey(String attribute) implements KeyRole {}
 
-    /** Says nothing of the key. */
+    /** A condition that uses no key attribute. */
     record Filter() implements KeyRole {}
 
-    /** Whether an OR with this on one side makes two reads, and is no filter. */
+    /** Returns whether an OR with this operand becomes two reads rather than a filter. */
     default boolean splits() {
         return !(this instanceof Filter);
     }
@@ -93,7 +93,7 @@ sealed interface KeyRole {
         };
     }
 
-    /** Of a comparison with something that is no value. */
+    /** Classifies a comparison with a non-constant. */
     private static KeyRole ofNonConstant(
             Condition condition, List<Operand> operands, KeyAttributes key) {
         for (Operand operand : operands) {
@@ -105,7 +105,10 @@ sealed interface KeyRole {
         return other(condition, key);
     }
 
-    /** Of what stays whole though it has several terms. The sort key is the first to be named. */
+    /**
+     * Classifies a compound condition that is not expanded. If it uses both keys, the result names
+     * the sort key.
+     */
     private static KeyRole compound(Condition condition, KeyAttributes key) {
         List<String> named = named(condition, key);
         if (named.isEmpty()) {

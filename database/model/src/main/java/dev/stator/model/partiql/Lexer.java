@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts a statement into tokens. White space and comments (from {@code --} to the end of the line,
+ * Splits a statement into tokens. White space and comments (from {@code --} to the end of the line,
  * and between slash and star) separate them. The last token is always {@code END}.
  */
 final class Lexer {
@@ -27,7 +27,7 @@ final class Lexer {
     /**
      * All tokens of a statement.
      *
-     * @throws ApiException (validation) if something in it is no token
+     * @throws ApiException (validation) if it has an invalid token
      */
     static List<Token> of(String text) {
         Lexer tokens = new Lexer(text);
@@ -42,7 +42,7 @@ final class Lexer {
         add(Kind.END, "", at);
     }
 
-    /** Passes over white space and comments; false at the end of the statement. */
+    /** Skips white space and comments; false at the end of the statement. */
     private boolean skipToToken() {
         while (at < text.length()) {
             char c = text.charAt(at);

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * Makes values of literals and parameters. Messages say where within a literal something is wrong:
- * {@code root.x[1]}. A parameter can be a value, but not part of one.
+ * Converts literals and parameters to attribute values. Messages say where within a literal
+ * something is wrong: {@code root.x[1]}. A parameter can be a value, but not part of one.
  */
 final class Literals {
     private static final String ROOT = "root";
@@ -26,7 +26,7 @@ final class Literals {
         this.parameters = List.copyOf(parameters);
     }
 
-    /** Whether a term is a value, and not something that gives one. */
+    /** Returns whether a term is a literal or a parameter. */
     static boolean isValue(Term term) {
         return switch (term) {
             case Term.Text _, Term.Numeral _, Term.BooleanLiteral _, Term.Null _, Term.Ion _ ->
@@ -37,9 +37,9 @@ final class Literals {
     }
 
     /**
-     * The value of a term that is one.
+     * Returns the value of a literal or parameter.
      *
-     * @throws ApiException (validation) if it is none, or none that an attribute can have
+     * @throws ApiException (validation) if the term is not a valid attribute value
      */
     AttributeValue value(Term term) {
         if (term instanceof Term.Parameter parameter) {
@@ -138,7 +138,10 @@ final class Literals {
         };
     }
 
-    /** What stands in the place of a value: by its name, unless it is inside of one. */
+    /**
+     * Describes a term that stands where a value is expected: by its name at the top level, and
+     * else by its kind.
+     */
     private static String found(Term term, int level) {
         return switch (term) {
             case Term.Call call -> level == 0 ? call.function() : "Call";
@@ -229,7 +232,10 @@ final class Literals {
         return new AttributeValue.NumberSet(numbers);
     }
 
-    /** Refuses a member, which is read as a value first if it is not the first one. */
+    /**
+     * Returns the error for a bag's member of the wrong type. For all members but the first, errors
+     * in the value take precedence.
+     */
     private static ApiException notInBag(String where) {
         return ApiException.validation(
                 "Unsupported data type in Bag. DynamoDB only supports either numbers or strings in"

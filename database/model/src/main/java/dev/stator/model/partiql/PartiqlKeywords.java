@@ -4,11 +4,11 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The words that are no names unless they are quoted: the reserved words of SQL-92 but for the
- * parts of dates, and those that PartiQL adds.
+ * The words that must be quoted to be names: the reserved words of SQL-92 except the parts of
+ * dates, and those that PartiQL adds.
  */
 final class PartiqlKeywords {
-    /** Only asked whether it contains a word, so that its order does not matter. */
+    /** This set is never iterated, so its order does not matter. */
     private static final Set<String> WORDS =
             Set.of(
                     ("absolute action add all allocate alter and any are as asc assertion at"

@@ -6,12 +6,12 @@ import dev.stator.model.expression.DocumentPath.Element;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes document paths of the paths of statements. */
+/** Converts the paths of statements to document paths. */
 final class Paths {
     /** The most steps of a path, the top-level attribute included. */
     private static final int MAX_DEPTH = 32;
 
-    /** More digits are no index, whatever they are. */
+    /** The most significant digits that a list index can have. */
     private static final int MAX_DIGITS = 10;
 
     private Paths() {}

@@ -5,7 +5,7 @@ package dev.stator.model.partiql;
  * length is that of the token as it is written.
  */
 public record Position(int line, int column, int length) {
-    /** As messages write it. */
+    /** Formats the position as error messages do. */
     @Override
     public String toString() {
         return line + ":" + column + ":" + length;

@@ -18,13 +18,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which parts of a table or index a SELECT reads. Where its WHERE clause can be read by key (see
- * {@link KeyBranches}), these are the parts of the item collections that can meet it; else
- * everything is read, or the one part in which all lies that can. The clause itself is the filter
- * of each read, so that the plan need not be exact, but for reading nothing twice.
+ * The key ranges of a table or index that a SELECT reads.
+ *
+ * <p>If the WHERE clause can be read by key (see {@link KeyBranches}), each alternative has one
+ * range. Otherwise the plan scans everything, or the one range that holds all matches. The whole
+ * clause is the filter of each read. So the ranges may be wider than needed, but must not overlap.
  */
 public final class ReadPlan {
-    /** Reads that a statement may come to. */
+    /** The most reads into which a statement may expand. */
     public static final int READS_MAX = 50;
 
     private final List<Read> reads;
@@ -43,9 +44,8 @@ public final class ReadPlan {
     /**
      * One read.
      *
-     * @param range of what is read
-     * @param refusal what is answered by a page that has come to this, and to nothing before
-     * @param isWithheld whether it is passed over
+     * @param refusal the error of a page that gets here before it has read anything
+     * @param isWithheld whether the read is skipped, because access to its partition key is denied
      */
     public record Read(KeyRange range, Optional<ApiError> refusal, boolean isWithheld) {
         Read(KeyRange range) {
@@ -57,7 +57,7 @@ public final class ReadPlan {
      * Plans the reads.
      *
      * @param key of the table or index
-     * @throws ApiException (validation) if the clause can not be read by, or not in that order
+     * @throws ApiException (validation) if the clause or the ORDER BY is invalid for this key
      */
     public static ReadPlan of(
             Optional<Condition> where, KeyAttributes key, List<Ordering> orderBy) {
@@ -88,7 +88,7 @@ public final class ReadPlan {
         }
     }
 
-    /** The clause as it is to be planned and met: some comparisons of keys do not say all. */
+    /** Returns the clause to plan and evaluate, as {@link BooleanKeyComparisons} rewrites it. */
     public static Condition resolve(Condition where, KeyAttributes key) {
         return BooleanKeyComparisons.resolve(where, key);
     }
@@ -172,12 +172,14 @@ public final class ReadPlan {
                 reads.add(new Read(branch.range(), Optional.empty(), isDenied));
             }
         }
-        // The service answers what it can read first.
+        // The service returns the items that it can read before the error.
         refusal.ifPresent(last -> reads.add(new Read(KeyRange.ALL, Optional.of(last), false)));
         return reads;
     }
 
-    /** An order by the partition key alone turns that of the sort key, as the service has it. */
+    /**
+     * As in the service, an ORDER BY on the partition key alone reverses the order of the sort key.
+     */
     private static boolean isForward(KeyAttributes key, List<Ordering> orderBy) {
         String partitionKey = key.partition().getFirst().name();
         @Nullable Ordering bySort = find(orderBy, name -> !name.equals(partitionKey));
@@ -193,7 +195,7 @@ public final class ReadPlan {
         return null;
     }
 
-    /** In the order in which their items are answered. */
+    /** Returns the reads, in the order in which their items are returned. */
     public List<Read> reads() {
         return reads;
     }
@@ -204,9 +206,9 @@ public final class ReadPlan {
     }
 
     /**
-     * The one key that is read, where the clause says nothing but what it is.
+     * Returns the primary key, if the clause names exactly one and has no other condition.
      *
-     * @throws ApiException (validation) if there can be no such key
+     * @throws ApiException (validation) if the key is invalid
      */
     public Optional<Item> onlyKey() {
         if (branches.size() != 1 || !branches.getFirst().isKeyAlone()) {
@@ -221,10 +223,10 @@ public final class ReadPlan {
     }
 
     /**
-     * What the branches filter by, beside their keys, and what is read does not have; nothing where
-     * one branch gets by without.
+     * Returns filter attributes that the index does not project; none if any branch has all that it
+     * needs.
      *
-     * @param projected whether what is read has an attribute
+     * @param projected whether the index projects an attribute
      */
     public List<String> missingFilterAttributes(Predicate<String> projected) {
         List<String> missing = List.of();

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The tables and indexes that statements are about. */
+/** Parses the table and index names of statements. */
 final class Sources {
     private static final String ARN = "arn:";
 
     private Sources() {}
 
-    /** Writes of an index can be written as well; they are refused once the table is found. */
+    /** An index is accepted here even for a write, which is refused once the table is found. */
     static Source of(Term.Path path) {
         return of(components(path));
     }

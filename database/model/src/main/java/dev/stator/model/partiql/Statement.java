@@ -6,21 +6,22 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A statement that has been read, and of which no more is known than that it can be read. */
+/** A parsed PartiQL statement. Only its syntax has been checked. */
 public sealed interface Statement {
 
     /**
      * Reads a statement as it may stand in a transaction.
      *
-     * @throws ApiException (validation) if this is none, or none of those that the service knows
+     * @throws ApiException (validation) if it is malformed, or of a kind that the service does not
+     *     support
      */
     static Statement parse(String text) {
         return StatementParser.parse(text, false);
     }
 
     /**
-     * Reads a statement outside of transactions. There, an EXISTS is refused for being one before
-     * anything else in it, if only it can be read.
+     * Reads a statement outside of transactions. There, EXISTS is refused, and only syntax errors
+     * take precedence over that.
      *
      * @throws ApiException (validation) as {@link #parse} does
      */
@@ -31,7 +32,7 @@ public sealed interface Statement {
     /**
      * Returns a statement without its comments, and with a question mark for each value.
      *
-     * @throws ApiException (validation) if something in it is no token
+     * @throws ApiException (validation) if it has an invalid token
      */
     static String withoutValues(String text) {
         return Lexer.of(text).stream()
@@ -40,7 +41,7 @@ public sealed interface Statement {
                 .strip();
     }
 
-    /** What the statement is about. */
+    /** Returns the table or index of the statement. */
     Source source();
 
     /** Whether it changes nothing. */
@@ -129,7 +130,7 @@ public sealed interface Statement {
             this.words = words;
         }
 
-        /** As statements write it. */
+        /** Returns the keywords as a statement has them. */
         public String words() {
             return words;
         }

@@ -81,7 +81,9 @@ final class StatementParser {
         };
     }
 
-    /** What is none of the statements may still be an expression, and is refused as that. */
+    /**
+     * Parses input that begins with no statement keyword as an expression. Only EXISTS is accepted.
+     */
     private Statement other() {
         Term term = terms.term();
         if (term instanceof Term.Exists(Statement.Select select, Position _)) {
@@ -147,7 +149,7 @@ final class StatementParser {
         return ApiException.validation("Unsupported clause: " + clause + " at " + position);
     }
 
-    /** Whether one of them is given another name. */
+    /** Parses the select list, and returns whether a column has an alias. */
     private boolean columns(List<Term> columns) {
         boolean isAliased = false;
         boolean all = false;
@@ -174,7 +176,7 @@ final class StatementParser {
 
     private Source selectSource() {
         if (!in.peek().isName()) {
-            // Whatever else can be read there is no table.
+            // Any other term is parsed for its errors, but is not a table.
             terms.term();
             throw ApiException.validation("Unexpected from source");
         }
@@ -250,7 +252,7 @@ final class StatementParser {
             if (!descending) {
                 in.skipWord("ASC");
             }
-            // No key is null.
+            // NULLS FIRST and NULLS LAST have no effect, since no key is null.
             if (in.skipWord("NULLS") && !in.skipWord("FIRST") && !in.skipWord("LAST")) {
                 throw SyntaxErrors.leftOver();
             }

@@ -2,13 +2,13 @@ package dev.stator.model.partiql;
 
 import dev.stator.model.error.ApiException;
 
-/** The refusals of what can not be read as a statement. */
+/** The errors for statements that cannot be parsed. */
 final class SyntaxErrors {
     private static final String PREFIX = "Statement wasn't well formed, can't be processed: ";
 
     private SyntaxErrors() {}
 
-    /** What can not even be cut into tokens. The service says no more than this. */
+    /** Returns the error for an invalid token, for which the service gives no details. */
     static ApiException token() {
         return because("");
     }

@@ -2,7 +2,7 @@ package dev.stator.model.partiql;
 
 import java.util.List;
 
-/** An expression as a statement has it, before anything of it is understood. */
+/** A node of the syntax tree of a PartiQL expression. */
 public sealed interface Term {
     Position position();
 
@@ -14,8 +14,8 @@ public sealed interface Term {
     record Numeral(String text, Position position) implements Term {
 
         /**
-         * The number with a minus before it. A zero that is no integer never loses the sign, as the
-         * service does not want it even if there are two.
+         * Returns the negated number. A negative decimal zero keeps its sign, since the service
+         * refuses it even after two negations.
          */
         Numeral negated() {
             boolean isNegative = text.startsWith("-");
@@ -52,28 +52,28 @@ public sealed interface Term {
      */
     record Parameter(int index, Position position) implements Term {}
 
-    /** The name of an attribute, and the way from there into it. */
+    /** The name of an attribute, and the steps into it. */
     record Path(String name, List<Step> steps, Position position) implements Term {
         public Path {
             steps = List.copyOf(steps);
         }
     }
 
-    /** In brackets, or several in parentheses. */
+    /** A list: elements in brackets, or several in parentheses. */
     record Sequence(List<Term> elements, Position position) implements Term {
         public Sequence {
             elements = List.copyOf(elements);
         }
     }
 
-    /** In double angle brackets. */
+    /** A set, written in double angle brackets. */
     record Bag(List<Term> members, Position position) implements Term {
         public Bag {
             members = List.copyOf(members);
         }
     }
 
-    /** In braces. */
+    /** A map, written in braces. */
     record Tuple(List<Entry> entries, Position position) implements Term {
         public Tuple {
             entries = List.copyOf(entries);
@@ -118,7 +118,7 @@ public sealed interface Term {
      */
     record Is(Term value, String type, Position position) implements Term {}
 
-    /** The existence of what a query finds. */
+    /** An EXISTS with its SELECT. */
     record Exists(Statement.Select select, Position position) implements Term {}
 
     /** An operator between two terms. */
@@ -159,7 +159,7 @@ public sealed interface Term {
         /** All elements, or all entries. */
         record Wildcard(boolean ofList) implements Step {}
 
-        /** What can be read, but names nothing. */
+        /** A step that parses, but is neither a name nor an index. */
         record Misplaced(Position position) implements Step {}
     }
 

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * (among them IS, IN, LIKE, BETWEEN), then sums, products, signs, and paths.
  */
 final class TermParser {
-    /** Expressions inside of one another; a bound for the stack of all that walks over them. */
+    /** Bounds the nesting of expressions, and so the stack of all code that walks them. */
     private static final int MAX_DEPTH = 200;
 
-    /** Operators of a statement but for AND and OR, which do not nest; a bound as well. */
+    /** Bounds the operators of a statement. AND and OR are exempt, since they need no recursion. */
     private static final int MAX_OPERATORS = 300;
 
     private final TokenReader in;
@@ -40,7 +40,7 @@ final class TermParser {
         this.change = change;
     }
 
-    /** The question marks so far. */
+    /** Returns the number of question marks parsed so far. */
     int parameters() {
         return parameters;
     }
@@ -246,7 +246,10 @@ final class TermParser {
         };
     }
 
-    /** A path can go on after parentheses. Steps into a value can be written, but lead nowhere. */
+    /**
+     * Parses the steps after a term, such as a path in parentheses. Steps into a literal parse, but
+     * are refused later.
+     */
     private Term steps(Term root) {
         if (!in.isSymbol(".") && !(in.isSymbol("[") && root instanceof Term.Path)) {
             return root;
@@ -273,11 +276,11 @@ final class TermParser {
             case "MISSING" -> new Term.Missing(in.take().position());
             case "IS", "IN", "LIKE", "BETWEEN", "AND", "OR" ->
                     throw SyntaxErrors.because("Unexpected operator");
-            // The rest of a misspelled SELECT is taken for a change of what is in a table.
+            // The rest of a misspelled SELECT is taken for an update that begins with FROM.
             case "FROM" -> throw SyntaxErrors.noDataManipulation();
             case "ASC", "DESC" -> throw SyntaxErrors.because("Unexpected term");
             case "SELECT" -> {
-                var _ = select.get(); // Its mistakes come first.
+                var _ = select.get(); // Its errors come first.
                 throw ApiException.validation(
                         "Unsupported token in expression: SELECT at " + token.position());
             }
@@ -419,7 +422,7 @@ final class TermParser {
         return step;
     }
 
-    /** Within brackets, a name stands for itself, not for what the attribute has. */
+    /** Within brackets, a name is a map key, not a reference to an attribute. */
     private static Term.Step bracketStep(Term term) {
         return switch (term) {
             case Term.Text(String name, Position _) -> new Term.Step.Name(name);

@@ -5,7 +5,7 @@ import java.util.Locale;
 /**
  * A token of a statement.
  *
- * @param text of a string or quoted name, what it stands for; of anything else, as it is written
+ * @param text the unquoted content of a string or quoted name; else the token as written
  */
 record Token(Kind kind, String text, Position position) {
     enum Kind {
@@ -15,9 +15,9 @@ record Token(Kind kind, String text, Position position) {
         QUOTED_NAME,
         /** A text in single quotes. */
         STRING,
-        /** What is between backticks. */
+        /** An Ion literal, between backticks. */
         ION,
-        /** Without a sign. */
+        /** A number without a sign. */
         NUMBER,
         SYMBOL,
         END

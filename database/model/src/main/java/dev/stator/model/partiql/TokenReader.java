@@ -2,7 +2,7 @@ package dev.stator.model.partiql;
 
 import java.util.List;
 
-/** The place in the tokens of a statement. */
+/** A cursor over the tokens of a statement. */
 final class TokenReader {
     private final List<Token> tokens;
     private int at;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** The types that IS can name, as messages call them. Most can be read but not tested. */
+/** The types that IS can name, as messages call them. Most are parsed, but then refused. */
 final class TypeNames {
     private static final Map<String, String> WORDS =
             Map.ofEntries(
@@ -109,7 +109,7 @@ final class TypeNames {
         }
     }
 
-    /** CharacterVaryingType is character_varying. */
+    /** Converts a type name to its keyword, such as CharacterVaryingType to character_varying. */
     private static String keyword(String type) {
         return type.substring(0, type.length() - "Type".length())
                 .replaceAll("(?<=[a-z])(?=[A-Z])", "_")

@@ -10,7 +10,7 @@ import dev.stator.model.partiql.Statement.Assignment;
 import java.util.List;
 import java.util.Locale;
 
-/** Makes the update of SET and REMOVE. */
+/** Translates SET and REMOVE clauses to an update. */
 final class UpdateTranslator {
     private static final String SET_ADD = "set_add";
     private static final String SET_DELETE = "set_delete";
@@ -25,7 +25,7 @@ final class UpdateTranslator {
     /**
      * The update that assignments stand for.
      *
-     * @throws ApiException (validation) if it is one that can not be
+     * @throws ApiException (validation) if it is invalid
      */
     static UpdateExpression translate(List<Assignment> assignments, Literals literals) {
         UpdateTranslator translator = new UpdateTranslator(literals);
@@ -59,7 +59,7 @@ final class UpdateTranslator {
             throw ApiException.validation(
                     function + " must have exactly two arguments at " + call.position());
         }
-        var _ = operands(call); // Their mistakes come first.
+        var _ = operands(call); // Their errors come first.
         Term set = call.arguments().getFirst();
         if (!(set instanceof Term.Path path) || !Paths.of(path).equals(target)) {
             throw ApiException.validation(

@@ -43,7 +43,10 @@ public record AccessRequest(Principal principal, String action, String resource,
             return false;
         }
 
-        /** Is told the work of comparisons, some nanoseconds a step. It may throw to end them. */
+        /**
+         * Counts the work of comparisons, in steps of a few nanoseconds. It may throw to abort
+         * them.
+         */
         default void spend(int steps) {}
 
         /** Returns the values of a name in any case, as the names of condition keys ignore it. */

@@ -205,7 +205,7 @@ RequestContextProviders RoleAuthorizedByIdp RoleSessionName SigningAlgorithm Sou
 TaskPolicyArn TransitiveTagKeys
 """));
 
-    /** Other services, whose prefixes look like slips. */
+    /** Other AWS services, whose prefixes look like misspellings of Stator's. */
     static final List<String> SIMILAR_SERVICES = List.of("ses", "sms", "sns", "states", "ts");
 
     private AwsNames() {}

@@ -33,8 +33,8 @@ record ContextKey(String name, @Nullable ConditionKey known, String tag) {
     }
 
     /**
-     * Returns whether it seems to be a global key or one of a judged service, and AWS has no such
-     * key.
+     * Returns whether it seems to be a global key or one of a service that Stator authorizes, and
+     * AWS has no such key.
      */
     static boolean isMisspelt(String name) {
         int slash = name.indexOf('/');

@@ -1,7 +1,7 @@
 package dev.stator.model.policy;
 
 /**
- * What the policies say of a request.
+ * The result of evaluating the policies for a request.
  *
  * @param kind of the policy that has decided, or that lacks an Allow
  * @param statement names the policy and the statement that has decided; empty if none has

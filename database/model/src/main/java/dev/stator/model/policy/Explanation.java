@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the statements about a request's action and principal depend on.
+ * Explains a decision by the statements that cover the request's action and principal.
  *
  * @param keys the values of their condition keys and variables; none for an absent key
- * @param unmatched says for each that does not apply, why
+ * @param unmatched the reason for each statement that does not apply
  */
 public record Explanation(SequencedMap<String, List<String>> keys, List<String> unmatched) {
     public static Explanation of(AccessRequest request) {

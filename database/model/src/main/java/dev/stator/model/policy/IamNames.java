@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Tells the names of the services whose calls Stator judges from slips. */
+/** Recognizes the services whose calls Stator authorizes, and misspellings of their names. */
 public final class IamNames {
     static final List<String> SERVICES =
             List.of("dynamodb", "lambda", "s3", "sqs", "sts", "stator");
@@ -26,7 +26,10 @@ public final class IamNames {
                 : region.startsWith("us-gov-") ? "aws-us-gov" : "aws";
     }
 
-    /** Returns the judged service that a prefix was meant to be, unless it is one of AWS's. */
+    /**
+     * Returns the service of which a prefix is a misspelling; empty if the prefix is that of an AWS
+     * service.
+     */
     static Optional<String> serviceMeantBy(String prefix) {
         String word = prefix.toLowerCase(Locale.ROOT);
         if (SERVICES.contains(word) || AwsNames.SIMILAR_SERVICES.contains(word)) {

@@ -2,7 +2,7 @@ package dev.stator.model.policy;
 
 import org.jspecify.annotations.Nullable;
 
-/** Says what is wrong with a policy document. */
+/** Thrown for an invalid policy document. */
 public final class InvalidPolicy extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -14,7 +14,8 @@ public final class InvalidPolicy extends IllegalArgumentException {
     }
 
     /**
-     * Returns the very value of the document that breaks the grammar, if the fault is of syntax.
+     * Returns the object within the document that breaks the grammar; null unless it is a syntax
+     * error.
      */
     public @Nullable Object value() {
         return value;

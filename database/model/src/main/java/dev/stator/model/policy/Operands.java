@@ -10,7 +10,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the numbers, dates and addresses of conditions. Null stands for a text that is none. */
+/**
+ * Reads the numbers, dates and addresses of conditions. Each method returns null for invalid text.
+ */
 final class Operands {
     /** Enough for every number of an item without an exponent. */
     private static final int LENGTH_MAX = 200;

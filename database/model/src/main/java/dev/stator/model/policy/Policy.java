@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A policy document that was found in order, compiled for evaluation.
+ * A valid policy document, compiled for evaluation.
  *
  * @param name says where it is from
  * @param warnings of what can never match, such as condition keys that Stator never sets
@@ -12,13 +12,15 @@ import java.util.stream.Stream;
 public record Policy(
         String name, Kind kind, List<String> warnings, List<PolicyStatement> statements) {
     public enum Kind {
-        /** Above the largest of AWS's managed policies. */
+        /** The limit is above the size of AWS's largest managed policy. */
         IDENTITY(262_144),
         SESSION(2_048),
-        /** Twice what a request may bring, since the stored form has accounts as ARNs. */
+        /**
+         * The limit is twice what a request may bring, since the stored form has accounts as ARNs.
+         */
         RESOURCE(40_960);
 
-        /** Of the document's values and condition keys together. */
+        /** The limit on the total length of the document's values and condition keys. */
         final int charactersMax;
 
         Kind(int charactersMax) {
@@ -46,7 +48,9 @@ public record Policy(
         return statements.stream().anyMatch(statement -> statement.deniesOtherAccounts(principal));
     }
 
-    /** Returns whether the operator compares dates or addresses, and the value is none. */
+    /**
+     * Returns whether the operator compares dates or addresses, and the value is not a valid one.
+     */
     public static boolean isNoDateOrAddress(String operator, String value) {
         ConditionOperator known = ConditionOperator.of(operator);
         return known != null

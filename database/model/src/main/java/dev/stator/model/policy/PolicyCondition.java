@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param operands as {@link #operand} gives them; one has to match
  */
 record PolicyCondition(ConditionOperator operator, ContextKey key, List<Object> operands) {
-    /** What it takes to read a number, a date or an address, or to find that a text is none. */
+    /** The cost in steps of parsing a number, a date or an address, whether it is valid or not. */
     private static final int PARSE_STEPS = 256;
 
     /**
@@ -47,9 +47,9 @@ record PolicyCondition(ConditionOperator operator, ContextKey key, List<Object> 
     }
 
     /**
-     * DynamoDB compares only as many parts of an ARN as the value has, and matches a bare asterisk
-     * with nothing. Neither reading ends a Deny, or an exception from an Allow, that holds if the
-     * value is read as a whole ARN.
+     * Returns the pattern for an ARN operand. DynamoDB compares only as many parts of an ARN as the
+     * value has, and a bare asterisk matches nothing. Stator follows that, unless it would weaken a
+     * Deny, or an exception from an Allow, that holds if the value is read as a whole ARN.
      */
     private static String arnPattern(String text, boolean isOfDeny, boolean isNegated) {
         if (text.equals("*")) {

@@ -34,7 +34,7 @@ final class PolicyGrammar {
     private boolean hasVariables;
     private int characters;
 
-    /** Why the present statement has no meaning. */
+    /** Why the current statement is invalid; null if it is valid. */
     private @Nullable String problem;
 
     PolicyGrammar(String name, Kind kind) {
@@ -78,7 +78,7 @@ final class PolicyGrammar {
             if (problem == null) {
                 statements.add(statement);
             } else if (kind == Kind.RESOURCE && statement.decision().allows()) {
-                // Earlier releases have accepted these, and to leave an Allow out lets nobody in.
+                // Earlier releases have accepted these, and dropping an Allow grants no access.
                 warnings.add("Statement " + number + " allows nothing: " + problem);
             } else {
                 throw new InvalidPolicy("Statement " + number + ": " + problem, null);

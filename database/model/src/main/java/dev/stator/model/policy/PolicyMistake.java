@@ -1,11 +1,11 @@
 package dev.stator.model.policy;
 
 /**
- * Why a valid statement cannot mean what it says.
+ * A likely mistake in a valid statement, such as a misspelled action.
  *
  * @param location names the statement, and later also its policy
  * @param widens whether more is allowed than it was meant to be
- * @param value the very value of the document that is wrong
+ * @param value the object within the document that is wrong
  */
 public record PolicyMistake(String location, String description, boolean widens, Object value) {
     private static final int LENGTH_MAX = 400;

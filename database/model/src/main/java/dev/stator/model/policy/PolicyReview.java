@@ -6,16 +6,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The statements of a valid policy that cannot mean what they say.
+ * The likely mistakes in a valid policy.
  *
- * @param mistakes those that are so whoever the users are
+ * @param mistakes those that do not depend on which users exist
  * @param denied the users and roles that each Deny names
  */
 public record PolicyReview(List<PolicyMistake> mistakes, List<Denied> denied) {
     /**
      * Where a policy is in force.
      *
-     * @param regions the cluster's and those of its peers; none if clients choose the region
+     * @param regions the cluster's and its remote regions; none if clients choose the region
      * @param actions those that the server has beyond AWS's
      */
     public record Scope(List<String> regions, Set<String> actions) {}
@@ -30,7 +30,7 @@ public record PolicyReview(List<PolicyMistake> mistakes, List<Denied> denied) {
     /** The users and roles of the credentials. */
     public interface KnownPrincipals {
         /**
-         * Tells whether a user, a role or a session of a role has that ARN, or a user that name.
+         * Returns whether a user, a role or a session of a role has that ARN, or a user that name.
          */
         boolean has(String name, boolean ignoresCase);
     }

@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the {@link PolicyReview} of one document. A wrong name or value matches nothing. So it
+ * Builds the {@link PolicyReview} of one document. A wrong name or value matches nothing. So it
  * widens rights in a Deny, and in an Allow where it is negated.
  */
 final class PolicyReviewer {
     static final int MISTAKES_MAX = 50;
 
-    /** Each costs a search for what was meant. */
+    /** Bounds the suggestions, since each costs a search for the nearest name. */
     private static final int SUGGESTIONS_MAX = 5;
 
     private static final Pattern IDENTITY =
@@ -151,8 +151,9 @@ final class PolicyReviewer {
     }
 
     /**
-     * An Allow for all but some denies these. A Deny that exempts a pattern too may well exempt
-     * somebody.
+     * Records the principals that a statement denies or exempts. An Allow for all but some denies
+     * these. A Deny that also exempts a pattern is skipped, since the pattern may match a known
+     * principal.
      */
     private void deny(
             Stream<String> literal, long written, boolean isNegated, boolean ignoresCase) {
@@ -277,7 +278,7 @@ final class PolicyReviewer {
         return Optional.empty();
     }
 
-    /** Returns a sentence. */
+    /** Returns a sentence about the condition key, if it is misspelled. */
     private Optional<String> key(String written) {
         if (!ContextKey.isMisspelt(written)) {
             return Optional.empty();

@@ -23,9 +23,15 @@ record PolicyStatement(
     /** How a statement names a principal, from the widest way to the closest. */
     enum PrincipalMatch {
         NONE,
-        /** That leaves an Allow to the policies of the account's users. */
+        /**
+         * The statement names the account. That delegates an Allow to the policies of the account's
+         * users.
+         */
         ACCOUNT,
-        /** By its role or an asterisk. A session policy narrows such an Allow. */
+        /**
+         * The statement names the principal's role or an asterisk. A session policy narrows such an
+         * Allow.
+         */
         AMONG_OTHERS,
         ITSELF
     }

@@ -24,7 +24,7 @@ public record Principal(
      * @param claims its time of issue and the web token's claims, by their condition keys such as
      *     {@code issuer:sub}
      * @param rolePath begins and ends with a slash
-     * @param grant what its token says, for STS alone to read. It is no secret
+     * @param grant the content of its token, which only STS reads. It is no secret
      */
     public record Session(
             String name,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param parts each a {@link String}, a {@link Wildcard} or a {@link Variable}
  */
 record Template(List<Object> parts, Syntax syntax, boolean hasVariables) {
-    /** What it takes to find the value of a variable. */
+    /** The cost in steps of finding the value of a variable. */
     private static final int VARIABLE_STEPS = 32;
 
     private static final int CHARACTERS_PER_STEP = 16;
@@ -100,7 +100,7 @@ record Template(List<Object> parts, Syntax syntax, boolean hasVariables) {
         return keys;
     }
 
-    /** For a template without variables. */
+    /** Returns whether the text matches. The template must have no variables. */
     boolean matchesLiterally(String text) {
         return matches(parts, text, false, (_, _) -> null);
     }

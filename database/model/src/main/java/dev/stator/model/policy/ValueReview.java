@@ -44,7 +44,7 @@ record ValueReview(ArnReview arns) {
     }
 
     /**
-     * @param operand what {@link PolicyCondition#operand} has made of the text, which has no
+     * @param operand what {@link PolicyCondition#operand} has returned for the text, which has no
      *     variable
      */
     Optional<String> problemOf(
@@ -127,7 +127,7 @@ record ValueReview(ArnReview arns) {
         };
     }
 
-    /** Only what precedes the first wildcard is judged, since that may stand for colons too. */
+    /** Only what precedes the first wildcard is checked, since that may stand for colons too. */
     @SuppressWarnings("JdkObsolete") // Only hitEnd tells whether more text could match.
     private static boolean mayBePrincipal(String text) {
         if (text.contains(":assumed-role/")) {

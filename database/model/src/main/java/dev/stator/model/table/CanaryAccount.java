@@ -2,7 +2,7 @@ package dev.stator.model.table;
 
 /** The account of a cluster's own canaries. Its table is no part of what users list or restore. */
 public final class CanaryAccount {
-    /** Not the form of an account's number, so that no client can have it. */
+    /** This is not a valid account number, so no client can have it. */
     public static final String ID = "canary";
 
     /** What lists of groups call the table. No table of a client can have this name. */

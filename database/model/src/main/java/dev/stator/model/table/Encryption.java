@@ -13,7 +13,7 @@ public record Encryption(@Nullable String keyArn, @Nullable Change change) {
     public static final Encryption NONE = new Encryption(null, null);
 
     /**
-     * What it will be.
+     * A pending change of the key.
      *
      * @param keyArn null for the service's own key
      */
@@ -27,7 +27,7 @@ public record Encryption(@Nullable String keyArn, @Nullable Change change) {
         return new Encryption(keyArn, new Change(newKeyArn));
     }
 
-    /** When the change, if there is one, has taken place. */
+    /** Returns the setting after its pending change, if any. */
     public Encryption withChangeApplied() {
         return change == null ? this : with(change.keyArn);
     }

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads named fields that must be there and have a type. Fields that nobody asks for are left
- * alone: a newer version may have written them.
+ * Reads named, typed fields of a stored record. Unknown fields are ignored, since a newer version
+ * may have written them.
  */
 final class FieldReader {
     private final SequencedMap<String, AttributeValue> fields;

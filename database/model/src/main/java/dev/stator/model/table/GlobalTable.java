@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param region the region of this replica
  * @param generation rises with each added replica and each change of a shared setting
- * @param round counts the passes that all regions have completed; it tells when tombstones may go
+ * @param round counts the passes that all regions have completed; it determines when tombstones are
+ *     purged
  * @param replicas all of them, including this one. The first one decides on changes
  * @param disassociationProtection of this replica only
  * @param capacityMillis when its capacity was last changed; the latest change wins. Zero if that is
@@ -44,17 +45,17 @@ public record GlobalTable(
     }
 
     /**
-     * What a replica stores before it asks another one for a change. That one reads it back, so a
-     * copy of a region can ask for nothing. It also promises that the replica takes no deletion of
-     * a lower number.
+     * A record that a replica stores before it asks another one for a change. The receiver reads it
+     * back from the sender's region, so it refuses requests from a copy of that region. It also
+     * promises that the replica accepts no deletion with a lower number.
      *
      * @param digest of the call
      */
     public record Intent(long number, String digest) {
-        /** Tells a peer that the region stores intents, and has none. */
+        /** Shows a remote region that this one supports intents, but has stored none. */
         public static final Intent NONE = new Intent(0, "");
 
-        /** The digest that a replica stores before it tells the others that it has left. */
+        /** The digest that a replica stores before it notifies the others that it has left. */
         public static final String LEAVING = "leaving";
     }
 
@@ -62,8 +63,8 @@ public record GlobalTable(
      * The table in one region.
      *
      * @param id differs from that of every other replica, also of an earlier one in this region
-     * @param reachedGeneration the last one that this peer was seen to have in full; zero if it is
-     *     not known
+     * @param reachedGeneration the last one that this remote replica was seen to have in full; zero
+     *     if it is not known
      */
     @Withers
     public record Replica(
@@ -86,7 +87,7 @@ public record GlobalTable(
             return reachedGeneration > 0 && reachedGeneration < generation;
         }
 
-        /** Returns it without what only this region has seen of it. */
+        /** Returns the replica without this region's observations of it. */
         public Replica asShared() {
             return new Replica(region, id, status, overrides);
         }
@@ -99,7 +100,7 @@ public record GlobalTable(
         /** Its region answers, and has no such table. */
         @Tag(1)
         MISSING,
-        /** It is from old copies, or in a second cluster. */
+        /** It was restored from old copies, or is in a second cluster. */
         @Tag(2)
         REFUSED
     }
@@ -121,7 +122,7 @@ public record GlobalTable(
     }
 
     /**
-     * What a table remembers also when it has become regional.
+     * The history of a table's replicas, which it keeps even after it has become regional.
      *
      * @param ids of the replicas that have left or were removed, the latest last
      * @param round where the rounds go on if the table becomes global again
@@ -187,7 +188,7 @@ public record GlobalTable(
     }
 
     /**
-     * A replica that was parted from this one without a last exchange of writes. Both sides have
+     * A replica that was separated from this one without a last exchange of writes. Both sides have
      * one.
      *
      * @param ownRegion and {@code ownId} are those that this table had
@@ -261,13 +262,14 @@ public record GlobalTable(
         return replicas.stream().allMatch(replica -> replica.status() == Status.ACTIVE);
     }
 
-    /** Returns whether a peer still lacks a change of the shared settings. */
+    /** Returns whether a remote replica still lacks a change of the shared settings. */
     public boolean isChangeUnderWay() {
         return replicas.stream().anyMatch(it -> it.lacks(generation));
     }
 
     /**
-     * Returns whether this replica is so far behind a peer that the peer takes none of its writes.
+     * Returns whether this replica is so many rounds behind a remote one that its writes are
+     * refused there.
      */
     public boolean isRefusedBy(GlobalTable remote) {
         return remote.round > round + 1;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that is equal, by the hash of what makes the item unique, as they are in the service: of the
  * whole key of the table, or of the sort key alone among the items of one partition key.
  *
- * <p>An entry of a vector index begins with the {@linkplain Vectors packed} vector and the
+ * <p>An entry of a vector index begins with the {@linkplain Vectors encoded} vector and the
  * attributes of the search schema, so that a search decodes nothing else.
  */
 public final class IndexEntries {
@@ -31,7 +31,7 @@ public final class IndexEntries {
     /** The attributes that entries hold; all that there are if the projection is ALL. */
     private final SequencedSet<String> projected = new LinkedHashSet<>();
 
-    /** Of the table's key what an entry's key has not yet. */
+    /** The attributes of the table's key that are not part of the index's key. */
     private final List<String> distinguishing;
 
     /** The attributes whose hash orders entries with equal keys. */

@@ -49,7 +49,7 @@ public record KeySchema(KeyAttribute partitionKey, @Nullable KeyAttribute sortKe
         validateKey(key, Messages.KEY_SCHEMA_MISMATCH);
     }
 
-    /** The same, with another message for a key that has other attributes or types. */
+    /** Checks a key, with the given message for wrong attributes or types. */
     public void validateKey(Item key, String mismatch) {
         if (key.attributes().size() != (sortKey == null ? 1 : 2)) {
             throw ApiException.validation(mismatch);
@@ -148,7 +148,7 @@ public record KeySchema(KeyAttribute partitionKey, @Nullable KeyAttribute sortKe
         };
     }
 
-    /** Neither empty nor too long. */
+    /** Checks that a key value is neither empty nor too long. */
     private void validateContent(KeyAttribute attribute, AttributeValue value) {
         int bytes = bytes(value);
         refuseEmpty(attribute, bytes);
@@ -177,7 +177,7 @@ public record KeySchema(KeyAttribute partitionKey, @Nullable KeyAttribute sortKe
         return sortKey == null ? collection.all() : collection.equalTo(require(key, sortKey));
     }
 
-    /** Where an item is placed that has the key attributes. */
+    /** Returns the placement key of an item, which must have the key attributes. */
     public PlacementKey placementKey(Item item) {
         AttributeValue partition = require(item, partitionKey);
         return sortKey == null

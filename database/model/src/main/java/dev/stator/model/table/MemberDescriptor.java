@@ -4,7 +4,7 @@ import dev.stator.generator.Fixed;
 import dev.stator.generator.Tag;
 
 /**
- * A first member of a replication group.
+ * An initial member of a replication group.
  *
  * @param nodeHigh the high 64 bits of the node's identity
  * @param nodeLow the low 64 bits of the node's identity

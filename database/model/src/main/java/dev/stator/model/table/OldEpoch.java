@@ -10,7 +10,9 @@ import dev.stator.generator.Signed;
  * @param cluster the identifier of the cluster that has written it
  */
 public record OldEpoch(String location, String cluster, @Signed long epoch) {
-    /** Stands between a bucket and its endpoint in a place that the cluster has recorded itself. */
+    /**
+     * Stands between a bucket and its endpoint in a location that the cluster has recorded itself.
+     */
     public static final String AT = " at ";
 
     FieldWriter write() {

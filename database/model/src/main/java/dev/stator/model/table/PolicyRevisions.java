@@ -1,7 +1,7 @@
 package dev.stator.model.table;
 
 /**
- * Tells a router whether it has the present policies of a table and of its latest stream.
+ * Lets a router check that it has the current policies of a table and of its latest stream.
  * Auto-admin derives it for MemDS, and does not store it.
  *
  * @param version that of the table's record, which orders two of these
@@ -10,7 +10,7 @@ package dev.stator.model.table;
  * @param ofStreamTags a hash of the stream's tags; zero if it has none
  */
 public record PolicyRevisions(long version, long ofTable, long ofStream, long ofStreamTags) {
-    /** Of a table that never had any of these. */
+    /** The revisions of a table that never had a policy or stream tags. */
     public static final PolicyRevisions NONE = new PolicyRevisions(0, 0, 0, 0);
 
     /** Returns whether both name the same policy of the table, or policy and tags of its stream. */

@@ -7,26 +7,27 @@ import java.util.concurrent.TimeUnit;
  * The restore that is filling a table. Clients see the table as CREATING for as long as it has one.
  *
  * @param source the table whose archive is read; it may have been deleted since
- * @param atMillis the restored moment. A change with a timestamp in this millisecond is included
+ * @param atMillis the restored point in time. A change with a timestamp in this millisecond is
+ *     included
  */
 public record Restore(
         TableId source, String sourceName, long atMillis, Phase phase, Origin origin) {
     /** Where the items come from. */
     public sealed interface Origin {}
 
-    /** The cluster's own archive has the source at the moment. */
+    /** The source is read from the cluster's own archive. */
     public record PointInTime() implements Origin {}
 
-    /** The objects of a bucket have the items. There is no source and no moment. */
+    /** The items are read from a bucket. There is no source table and no point in time. */
     public record Import() implements Origin {}
 
-    /** The archive of another cluster has the source at the moment. */
+    /** The source is read from the archive of another cluster. */
     public record OldCluster(OldEpoch old) implements Origin {}
 
     /**
-     * A backup keeps the source at the moment.
+     * The source is read from a backup.
      *
-     * @param epoch the one that has the moment
+     * @param epoch the archive's epoch that has the backup's point in time
      * @param old empty for the cluster's own archive
      */
     public record FromBackup(String backupId, long epoch, Optional<OldEpoch> old)
@@ -67,7 +68,7 @@ public record Restore(
         LOADING,
         /** All items are there, and the partitions backfill the global indexes. */
         INDEXING,
-        /** The table is whole, and MemDS is being told so. */
+        /** The table is complete, and MemDS is being updated. */
         OPENING
     }
 

@@ -22,12 +22,15 @@ public sealed interface SecondaryIndex {
         return vector().map(VectorSchema::searchAttributes).orElseGet(keySchema()::attributes);
     }
 
-    /** Lives in the partitions of its table; made with the table only. */
+    /**
+     * A local index. It is stored in its table's partitions, and can only be created with the
+     * table.
+     */
     record Local(String name, IndexKeySchema keySchema, IndexProjection projection)
             implements SecondaryIndex {}
 
     /**
-     * Has partitions and throughput of its own.
+     * A global index, with partitions and throughput of its own.
      *
      * @param state the status, and whether items that were there before are still being added
      */
@@ -76,11 +79,11 @@ public sealed interface SecondaryIndex {
      * Where the entries of a global secondary index are.
      *
      * @param id its identity, from the same numbers as those of tables and never used again: an
-     *     index is routed to, and lies in stores, as a table does
+     *     index is routed to, and stored, like a table
      * @param partitions in the order of their ranges of index keys, which cover all of them
      */
     record Placement(TableId id, List<PartitionDescriptor> partitions) {
-        /** Of an index that was not placed yet. */
+        /** The placement of an index that has no partitions yet. */
         public static final Placement NONE = new Placement(TableId.NONE, List.of());
 
         public Placement {

@@ -5,7 +5,7 @@ package dev.stator.model.table;
  * consumers.
  */
 public final class SystemAccount {
-    /** Not the form of an account's number, so that no client can have it. */
+    /** This is not a valid account number, so no client can have it. */
     public static final String ID = "stator";
 
     /**

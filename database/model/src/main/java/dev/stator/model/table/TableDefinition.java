@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the partitions of a table must know of it: what is to follow from a change of an item.
+ * The metadata that a table's partitions need to process a write: schema, stream, time to live and
+ * regions.
  *
  * @param stream null where the table never had a stream
  * @param timeToLive null where items never expired
@@ -17,7 +18,7 @@ public record TableDefinition(
         TableSettings.@Nullable TimeToLive timeToLive,
         GlobalTable.@Nullable Definition global) {
 
-    /** Of a table in one region. */
+    /** Creates the definition of a table in one region. */
     public TableDefinition(
             TableSchema schema,
             TableSettings.@Nullable Stream stream,
@@ -25,7 +26,7 @@ public record TableDefinition(
         this(schema, stream, timeToLive, null);
     }
 
-    /** Of a table without a stream whose items do not expire. */
+    /** Returns the definition of a table without a stream or a time to live. */
     public static TableDefinition of(TableSchema schema) {
         return new TableDefinition(schema, null, null);
     }

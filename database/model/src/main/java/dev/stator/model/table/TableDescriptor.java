@@ -8,8 +8,8 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
- * All that the cluster knows of a table, but for what its partitions count: what DescribeTable
- * answers and what requests are routed by. Kept in the system group.
+ * A table's metadata, except for the counts that its partitions keep. The system group stores it,
+ * DescribeTable reports it, and requests are routed by it.
  *
  * @param partitions in the order of their ranges, which cover all keys without gap or overlap;
  *     empty until the table has them, and in its {@link #header}
@@ -50,7 +50,7 @@ public record TableDescriptor(
 
     /**
      * Returns when the table was created, or a restore or other regions had filled it. The archive
-     * also has earlier moments, with only a part of the items.
+     * also has earlier points in time, with only a part of the items.
      */
     public long completeSinceMillis() {
         TableSettings.Restored restored = settings.restored();
@@ -67,7 +67,10 @@ public record TableDescriptor(
                 : global.own().status() == GlobalTable.Status.CREATING;
     }
 
-    /** Returns the status that admits changes. It includes those of a global table's replicas. */
+    /**
+     * Returns the status that decides whether the table accepts changes. It reflects the statuses
+     * of a global table's replicas.
+     */
     public TableStatus effectiveStatus() {
         GlobalTable global = settings.global();
         if (global == null) {
@@ -80,7 +83,10 @@ public record TableDescriptor(
         };
     }
 
-    /** Returns the status in descriptions. It also tells of other regions, and refuses nothing. */
+    /**
+     * Returns the status for DescribeTable. It also reflects faults and pending changes in other
+     * regions, for which no request is refused.
+     */
     public TableStatus describedStatus() {
         GlobalTable global = settings.global();
         TableStatus effective = effectiveStatus();
@@ -118,15 +124,18 @@ public record TableDescriptor(
         return schema.key();
     }
 
-    /** The same without partitions, its own or those of its indexes: what a router needs. */
+    /**
+     * Returns the table header, which routers use: a copy without the partitions of the table and
+     * its indexes.
+     */
     public TableDescriptor header() {
         return withPartitions(_ -> List.of());
     }
 
     /**
-     * The same with other partitions.
+     * Returns a copy with other partitions.
      *
-     * @param of the table or the global secondary index with that identifier
+     * @param of returns the partitions of the table or global index with an id
      */
     public TableDescriptor withPartitions(Function<TableId, List<PartitionDescriptor>> of) {
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
@@ -138,7 +147,9 @@ public record TableDescriptor(
                 identity, status, schema.withGlobalIndexes(indexes), settings, of.apply(id()));
     }
 
-    /** Its own partitions, then those of each global secondary index, by their owner. */
+    /**
+     * Returns the table's partitions, then those of each global secondary index, by their owner.
+     */
     public SequencedMap<TableId, List<PartitionDescriptor>> partitionsByOwner() {
         SequencedMap<TableId, List<PartitionDescriptor>> all = new LinkedHashMap<>();
         all.put(id(), partitions);
@@ -148,7 +159,7 @@ public record TableDescriptor(
         return all;
     }
 
-    /** Its own partitions, and those of its global secondary indexes. */
+    /** Returns the table's partitions, and those of its global secondary indexes. */
     public List<PartitionDescriptor> allPartitions() {
         List<PartitionDescriptor> all = new ArrayList<>(partitions);
         for (SecondaryIndex.Global index : schema.globalIndexes()) {

@@ -17,8 +17,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table's descriptor as an item, which is how the system group keeps it. Readers leave alone what
- * they do not know, so a newer version may add attributes; one that changes the meaning of an
+ * Encodes a table's descriptor as an item, which is how the system group keeps it. Readers ignore
+ * what they do not know, so a newer version may add attributes; one that changes the meaning of an
  * attribute raises the format version, which older readers refuse.
  */
 public final class TableDescriptorCodec {
@@ -44,9 +44,9 @@ public final class TableDescriptorCodec {
     }
 
     /**
-     * Reads what {@link #toItem} made, in this or an older version.
+     * Reads what {@link #toItem} wrote, in this or an older version.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the item is malformed
      */
     public static TableDescriptor fromItem(Item item) {
         FieldReader reader = new FieldReader(item.attributes());
@@ -67,7 +67,7 @@ public final class TableDescriptorCodec {
         }
     }
 
-    /** One partition alone. */
+    /** Encodes a single partition. */
     public static Item toItem(PartitionDescriptor partition) {
         FieldWriter writer = new FieldWriter();
         writePartition(writer, partition);
@@ -75,9 +75,9 @@ public final class TableDescriptorCodec {
     }
 
     /**
-     * Reads what {@link #toItem(PartitionDescriptor)} made.
+     * Reads what {@link #toItem(PartitionDescriptor)} wrote.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the item is malformed
      */
     public static PartitionDescriptor partitionFromItem(Item item) {
         try {
@@ -87,12 +87,12 @@ public final class TableDescriptorCodec {
         }
     }
 
-    /** The keys and indexes of a table alone. */
+    /** Encodes only the keys and indexes of a table. */
     public static Item toItem(TableSchema schema) {
         return toItem(TableDefinition.of(schema));
     }
 
-    /** What the partitions of a table must know of it. */
+    /** Encodes the metadata that a table's partitions need. */
     public static Item toItem(TableDefinition definition) {
         FieldWriter writer = new FieldWriter().number(FORMAT_VERSION, VERSION);
         writeSchema(writer, definition.schema());
@@ -103,18 +103,18 @@ public final class TableDescriptorCodec {
     }
 
     /**
-     * Reads what {@link #toItem(TableSchema)} made, in this or an older version.
+     * Reads what {@link #toItem(TableSchema)} wrote, in this or an older version.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the item is malformed
      */
     public static TableSchema schemaFromItem(Item item) {
         return definitionFromItem(item).schema();
     }
 
     /**
-     * Reads what {@link #toItem(TableDefinition)} made, in this or an older version.
+     * Reads what {@link #toItem(TableDefinition)} wrote, in this or an older version.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the item is malformed
      */
     public static TableDefinition definitionFromItem(Item item) {
         FieldReader reader = new FieldReader(item.attributes());

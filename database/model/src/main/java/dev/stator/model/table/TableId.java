@@ -3,11 +3,11 @@ package dev.stator.model.table;
 import java.util.UUID;
 
 /**
- * The identity of a table: unique in a cluster and never used again, so that a table that was
- * deleted and one of the same name that was created later are two.
+ * The identity of a table: unique in a cluster and never used again, so that a deleted table
+ * differs from a later one of the same name.
  */
 public record TableId(long value) implements Comparable<TableId> {
-    /** Of a table that is wanted but not made yet. */
+    /** The id of a table that has not been created yet. */
     public static final TableId NONE = new TableId(0);
 
     @Override
@@ -15,7 +15,7 @@ public record TableId(long value) implements Comparable<TableId> {
         return Long.compareUnsigned(value, other.value);
     }
 
-    /** The form of TableDescription: a name-like UUID (version 8) that is made of the value. */
+    /** Returns the id for TableDescription: a UUID of version 8, derived from the value. */
     public String toUuid() {
         long spread = mix(value);
         long high = (spread & 0xFFFF_FFFF_FFFF_0FFFL) | 0x8000L;

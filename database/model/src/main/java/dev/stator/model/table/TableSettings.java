@@ -40,7 +40,7 @@ public record TableSettings(
         insights = Collections.unmodifiableSortedMap(new TreeMap<>(insights));
     }
 
-    /** The settings of a table for which a request asks nothing in particular. */
+    /** Returns the default settings, with the given billing. */
     public static TableSettings of(Billing billing) {
         return new TableSettings(
                 billing,
@@ -80,7 +80,7 @@ public record TableSettings(
      * How the data is kept.
      *
      * @param tableClass null where no request has named one: it is STANDARD then, and DescribeTable
-     *     does not tell
+     *     omits it
      * @param classChangedAtMillis null if never changed
      */
     public record Storage(
@@ -129,7 +129,7 @@ public record TableSettings(
 
     /**
      * Returns the settings after the restore has filled the table. Point-in-time recovery begins
-     * now, since earlier moments have only a part of the items.
+     * now, since earlier points in time have only a part of the items.
      */
     public TableSettings restoredAt(long nowMillis) {
         return withRecovery(

@@ -32,7 +32,8 @@ public record Throughput(
     }
 
     /**
-     * The same with other provisioned units, noting increase and decrease; warm is never lowered.
+     * Returns a copy with other provisioned units, and records the increase or decrease. Warm
+     * throughput is never lowered.
      */
     public Throughput reprovisioned(ProvisionedThroughput wanted, long nowMillis) {
         ThroughputChanges noted = changes;
@@ -50,7 +51,7 @@ public record Throughput(
         return new Throughput(wanted, noted, limits, warmer);
     }
 
-    /** The same units with the time of the last increase of others. */
+    /** Returns a copy that has the other's time of the last increase. */
     public Throughput withIncreaseOf(Throughput other) {
         Long increaseMillis = other.changes.lastIncreaseMillis();
         return increaseMillis == null
@@ -58,7 +59,7 @@ public record Throughput(
                 : new Throughput(provisioned, changes.increased(increaseMillis), limits, warm);
     }
 
-    /** What is warm of a new table without being asked for. */
+    /** Returns the warm throughput of a new table whose request specifies none. */
     public ProvisionedThroughput defaultWarm() {
         return provisioned.equals(ProvisionedThroughput.NONE) ? WARM_ON_DEMAND : provisioned;
     }
@@ -68,7 +69,7 @@ public record Throughput(
                 || wanted.writeUnits() < provisioned.writeUnits();
     }
 
-    /** Returns the same with at least this warm throughput for reads or for writes. */
+    /** Returns a copy with at least this warm throughput for reads or for writes. */
     public Throughput warmedTo(Access access, long units) {
         return new Throughput(
                 provisioned,

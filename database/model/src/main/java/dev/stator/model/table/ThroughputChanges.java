@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastIncreaseMillis milliseconds since 1970; null if never
  * @param lastDecreaseMillis milliseconds since 1970; null if never
  * @param decreasesThatDay decreases on the UTC day of the last one
- * @param leftAfterDecrease decreases that were at hand right after the last one
+ * @param leftAfterDecrease decreases that were available right after the last one
  */
 public record ThroughputChanges(
         @Signed @Nullable Long lastIncreaseMillis,
@@ -24,7 +24,7 @@ public record ThroughputChanges(
     private static final long HOUR_MILLIS = 3_600_000;
     private static final long DAY_MILLIS = 24 * HOUR_MILLIS;
 
-    /** NumberOfDecreasesToday. */
+    /** Returns the API's NumberOfDecreasesToday. */
     public int decreasesToday(long nowMillis) {
         return decreasedOnDayOf(nowMillis) ? decreasesThatDay : 0;
     }
@@ -38,7 +38,10 @@ public record ThroughputChanges(
         return leftAfterDecrease == 0 && hourAgo ? 1 : leftAfterDecrease;
     }
 
-    /** When there is a decrease again, milliseconds since 1970, if none is at hand. */
+    /**
+     * Returns when the next decrease becomes available, in milliseconds since 1970, if none is
+     * available now.
+     */
     public long nextDecreaseMillis(long nowMillis) {
         long tomorrow = (nowMillis / DAY_MILLIS + 1) * DAY_MILLIS;
         return lastDecreaseMillis == null
@@ -56,7 +59,7 @@ public record ThroughputChanges(
                 nowMillis, lastDecreaseMillis, decreasesThatDay, leftAfterDecrease);
     }
 
-    /** Only where {@link #availableDecreases} says so. */
+    /** Records a decrease. {@link #availableDecreases} must be positive. */
     public ThroughputChanges decreased(long nowMillis) {
         int available = availableDecreases(nowMillis);
         if (available == 0) {

@@ -43,7 +43,7 @@ public record VectorSchema(
     }
 
     /**
-     * Returns an item's packed vector; null if it has none, or if {@link #check} would refuse it.
+     * Returns an item's encoded vector; null if it has none, or if {@link #check} would refuse it.
      */
     @Nullable Bytes vectorOf(Item item) {
         for (Element element : searchSchema) {

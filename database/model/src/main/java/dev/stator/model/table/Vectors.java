@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts vectors: from numbers of the API, and to and from little-endian 32-bit floats. */
 public final class Vectors {
-    /** Those that a double holds exactly. */
+    /** The powers of ten that a double holds exactly. */
     private static final double[] POWERS_OF_TEN =
             DoubleStream.iterate(1, power -> power * 10).limit(23).toArray();
 

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the word that somebody meant to type. */
+/** Suggests a known word for a misspelled one. */
 public final class Misspelling {
     private static final int LENGTH_MAX = 100;
 

@@ -6,7 +6,7 @@ import dev.stator.model.error.Messages;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
-/** One pass over the text of a number that is long, has an exponent, or is malformed. */
+/** Parses, in one pass, a number that is long, has an exponent, or is malformed. */
 final class NumberText {
     private final String text;
     private int at;

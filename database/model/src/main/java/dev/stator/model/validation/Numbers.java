@@ -17,7 +17,7 @@ public final class Numbers {
      */
     private static final int FAST_PATH_CHARS = 32;
 
-    /** Below this, a long has room for one more digit. */
+    /** Below this, a long can take one more digit. */
     private static final long FAST_PATH_VALUE = 100_000_000_000_000_000L;
 
     private Numbers() {}

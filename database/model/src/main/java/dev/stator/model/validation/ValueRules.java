@@ -28,7 +28,7 @@ public final class ValueRules {
 
     private ValueRules() {}
 
-    /** Whether no attribute, of an item or of a map, may have the name. */
+    /** Returns whether the name is too long for an attribute of an item or of a map. */
     public static boolean isTooLong(String name) {
         return name.length() > MAX_NAME_BYTES / 3 && Utf8.length(name) > MAX_NAME_BYTES;
     }
@@ -104,7 +104,7 @@ public final class ValueRules {
         }
     }
 
-    /** Whether an item can hold its values, as deep as they are nested. */
+    /** Returns whether all values of an item are within the nesting limit. */
     public static boolean fitNesting(Item item) {
         return fitLevel(item.attributes().values(), 1);
     }

@@ -35,10 +35,10 @@ import java.util.Optional;
  */
 public sealed interface AdminRequest extends RequestScope {
     /**
-     * Makes a table.
+     * Creates a table.
      *
-     * @param table the wanted one; its id, partitions, status and times are given by auto-admin
-     * @param policy a resource-based one, in its canonical form
+     * @param table the requested table; auto-admin assigns its id, partitions, status and times
+     * @param policy its resource-based policy, in canonical form
      */
     @Tag(
             value = {1, 6},
@@ -68,7 +68,10 @@ public sealed interface AdminRequest extends RequestScope {
             implements AdminRequest, OfTable {}
 
     /**
-     * @param replicaId that of the table, which is not found otherwise; empty if it is regional
+     * Changes the replicas of a global table.
+     *
+     * @param replicaId must match the table's, or the table is not found; empty for a regional
+     *     table
      */
     @Tag(value = 150, since = FeatureLevel.GLOBAL_TABLES)
     record ChangeReplicas(
@@ -109,7 +112,7 @@ public sealed interface AdminRequest extends RequestScope {
             implements AdminRequest, OfTable {}
 
     /**
-     * Names tables in the order of their UTF-8 bytes.
+     * Lists table names in the order of their UTF-8 bytes.
      *
      * @param startAfter the names after this one
      */
@@ -125,20 +128,25 @@ public sealed interface AdminRequest extends RequestScope {
     @Tag(value = 15, since = FeatureLevel.NODES_JOIN)
     record ListGroups(long after, int limit) implements AboutNodes, ReadOnly {}
 
-    /** The same for the system group and the groups of which one node is a member. */
+    /**
+     * As {@link ListGroups}, but only for the system group and the groups with a member on one
+     * node.
+     */
     @Tag(value = 170, since = FeatureLevel.GROUPS_OF_NODE)
     record ListGroupsOf(String nodeName, long after, int limit) implements AboutNodes, ReadOnly {}
 
     /**
-     * Asks for partitions: table by table, its own in the order of their keys and then those of its
-     * indexes.
+     * Lists partitions table by table: the table's own in key order, and then those of its indexes.
      *
-     * @param after the group of the last one that is known; zero for the first
+     * @param after the group of the previous page's last partition; zero for the first page
      */
     @Tag(value = 18, since = FeatureLevel.SPLITS)
     record ListPartitions(long after) implements AboutNodes, ReadOnly {}
 
-    /** The same for the tables of one account, or of one name. An empty text selects all. */
+    /**
+     * As {@link ListPartitions}, but only for the tables of one account, or of one name. An empty
+     * text selects all.
+     */
     @Tag(value = 175, since = FeatureLevel.PARTITIONS_OF_TABLE)
     record ListPartitionsOf(String accountId, String tableName, long after)
             implements AboutNodes, ReadOnly {}
@@ -147,10 +155,10 @@ public sealed interface AdminRequest extends RequestScope {
     @Tag(value = 26, since = FeatureLevel.HEALTH)
     record RecordEvent(String text) implements AboutNodes {}
 
-    /** A question that each node answers for itself, whether or not its auto-admin leads. */
+    /** A query that each node answers for itself, whether or not its auto-admin leads. */
     sealed interface ToEachNode extends AboutNodes, ReadOnly {}
 
-    /** A question that the watch of each process answers. No role of a node gets it. */
+    /** A query that the monitor of each process answers. No role of a node gets it. */
     sealed interface ToEachMonitor extends ToEachNode {}
 
     @Tag(value = 110, since = FeatureLevel.MONITOR)
@@ -170,7 +178,7 @@ public sealed interface AdminRequest extends RequestScope {
     record CountReplicas() implements ToEachNode {}
 
     /**
-     * Asks a node what the routers of its process have counted lately.
+     * Asks a node what the routers of its process have counted recently.
      *
      * @param seconds how far back
      */
@@ -199,14 +207,14 @@ public sealed interface AdminRequest extends RequestScope {
      */
     interface ReadOnly {}
 
-    /** What is asked about the nodes of the cluster. */
+    /** A request about the nodes of the cluster. */
     sealed interface AboutNodes extends AdminRequest, OfNoTable {}
 
     /** Asks for the nodes of the cluster. */
     @Tag(value = 11, since = FeatureLevel.MEMBERS_CHANGE)
     record ListNodes() implements AboutNodes, ReadOnly {}
 
-    /** Adds a node to the cluster, or notes that one is reached elsewhere. */
+    /** Adds a node to the cluster, or updates its address. */
     @Tag(value = 13, since = FeatureLevel.NODES_JOIN)
     record AddNode(ClusterNode node) implements AboutNodes {}
 
@@ -214,8 +222,8 @@ public sealed interface AdminRequest extends RequestScope {
     sealed interface AboutRecovery extends AdminRequest {}
 
     /**
-     * Asks for a table's window. It is not {@link ReadOnly}, because its answer may wait for the
-     * archive.
+     * Asks for a table's recovery window. It is not {@link ReadOnly}, because its answer may wait
+     * for the archive.
      */
     @Tag(value = 40, since = FeatureLevel.RESTORES)
     record DescribeRecovery(String accountId, String tableName) implements AboutRecovery, OfTable {}
@@ -276,10 +284,10 @@ public sealed interface AdminRequest extends RequestScope {
     }
 
     /**
-     * Asks for an account's transfers, the newest first.
+     * Lists an account's imports or exports, the newest first.
      *
-     * @param name asks for one transfer only, also of a table that is gone
-     * @param beforeId only lower identifiers are listed
+     * @param name selects a single one, even of a deleted table
+     * @param beforeId only lower ids are listed
      */
     @Tag(value = 71, since = FeatureLevel.RESTORES)
     record ListImportExports(
@@ -369,12 +377,12 @@ public sealed interface AdminRequest extends RequestScope {
     @Tag(value = 1, since = FeatureLevel.THROTTLING)
     record ChangeThrottling(ThrottlingChange change) implements AboutThrottling {}
 
-    /** Asks for a stream, also of a table that is no more. */
+    /** Describes a stream, even of a deleted table. */
     @Tag(value = 9, since = FeatureLevel.STREAMS)
     record DescribeStream(String accountId, StreamName stream)
             implements AdminRequest, ReadOnly, OfStream {}
 
-    /** The same with only those partitions that some stream shards are of. */
+    /** As {@link DescribeStream}, but only with the partitions of the chosen stream shards. */
     @Tag(value = 19, since = FeatureLevel.PARTITIONS_APART)
     record DescribeStreamShards(String accountId, StreamName stream, StreamShardChoice choice)
             implements AdminRequest, ReadOnly, OfStream {}
@@ -406,10 +414,10 @@ public sealed interface AdminRequest extends RequestScope {
             implements AboutStreamResource {}
 
     /**
-     * Names streams in their order.
+     * Lists streams in the order of {@link StreamName}.
      *
-     * @param tableName of one table only, where it is given
-     * @param startAfter the streams after this one
+     * @param tableName restricts the list to one table
+     * @param startAfter the last stream of the previous page
      */
     @Tag(value = 10, since = FeatureLevel.STREAMS)
     record ListStreams(

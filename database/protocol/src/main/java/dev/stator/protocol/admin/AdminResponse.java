@@ -42,17 +42,21 @@ public sealed interface AdminResponse {
     @Tag(value = 110, since = FeatureLevel.MONITOR)
     record History(Bytes encoded) implements AdminResponse {}
 
-    /** The report is empty if the node that was asked for is not of this process. */
+    /** The metrics of a node. They are empty if the requested node runs in another process. */
     @Tag(value = 112, since = FeatureLevel.METRIC_HISTORY)
     record NodeMetrics(Optional<RunningProcess> process, List<MetricSeries> series)
             implements AdminResponse {}
 
-    /** A full process counts as many tables and indexes as it can. */
+    /**
+     * The metrics of a table.
+     *
+     * @param isFull whether the process has reached its bound on counted tables and indexes
+     */
     @Tag(value = 113, since = FeatureLevel.METRIC_HISTORY)
     record TableMetrics(long uptimeSeconds, boolean isFull, List<MetricSeries> series)
             implements AdminResponse {}
 
-    /** The alarms of a process that fire, and those that have ended lately. */
+    /** The alarms of a process that fire, and those that have ended recently. */
     @Tag(value = 111, since = FeatureLevel.MONITOR)
     record Alarms(String node, List<Alarm> alarms) implements AdminResponse {
         public Alarms {
@@ -91,9 +95,9 @@ public sealed interface AdminResponse {
             implements AdminResponse {}
 
     /**
-     * What decides on the access to a table or a stream.
+     * The data needed to authorize access to a table or a stream.
      *
-     * @param table its outline with the revisions of its policies; empty if the resource is missing
+     * @param table its header with the revisions of its policies; empty if the resource is missing
      * @param policy empty unless the resource has one that is evaluated
      */
     @Tag(value = 160, since = FeatureLevel.POLICIES)
@@ -130,7 +134,7 @@ public sealed interface AdminResponse {
      * The point-in-time recovery of a table.
      *
      * @param periodDays zero where it is disabled
-     * @param latestMillis below the earliest time while it is unknown. Routers of level 10 show
+     * @param latestMillis is below the earliest time while it is unknown. Routers of level 10 show
      *     that time, and a restore to it is refused
      */
     @Tag(value = 40, since = FeatureLevel.RESTORES)
@@ -160,7 +164,7 @@ public sealed interface AdminResponse {
         }
     }
 
-    /** The unfinished jobs and those that have ended lately, the oldest first. */
+    /** The unfinished jobs and those that have ended recently, the oldest first. */
     @Tag(value = 41, since = FeatureLevel.RESTORES)
     record Jobs(List<Job> jobs) implements AdminResponse {
         public Jobs {
@@ -192,7 +196,7 @@ public sealed interface AdminResponse {
     /**
      * Groups with their members.
      *
-     * @param more whether there are others behind them
+     * @param more whether another page follows
      */
     @Tag(value = 11, since = FeatureLevel.NODES_JOIN)
     record Groups(List<GroupReport> groups, boolean more) implements AdminResponse {
@@ -212,10 +216,10 @@ public sealed interface AdminResponse {
     }
 
     /**
-     * The replicas of one node.
+     * Counts the replicas of one node.
      *
-     * @param intact those that have all that their role needs: of a log replica, the log
-     * @param damaged those with damage, and those that have stopped
+     * @param intact those that have all data of their role; a log replica needs only its log
+     * @param damaged those that are damaged or stopped
      * @param leads those that lead and hold a lease
      */
     @Tag(value = 18, since = FeatureLevel.HEALTH)
@@ -251,13 +255,16 @@ public sealed interface AdminResponse {
     @Tag(value = 140, since = FeatureLevel.FORWARDED_CALLS)
     @Transparent(ControlCall.Events.class)
     record Answered(ControlCall.Answer answer) implements AdminResponse {
-        /** The compiler checks that the two are a pair. */
+        /**
+         * Wraps an answer. The call is passed only so that the compiler checks that their types
+         * match.
+         */
         public static <A extends ControlCall.Answer> Answered to(ControlCall<A> call, A answer) {
             return new Answered(answer);
         }
     }
 
-    /** The node belongs to the cluster, which has these. */
+    /** Confirms that the node has joined, and lists the cluster's nodes. */
     @Tag(value = 10, since = FeatureLevel.NODES_JOIN)
     record NodeAdded(NodeList nodes) implements AdminResponse {}
 
@@ -275,7 +282,7 @@ public sealed interface AdminResponse {
         }
     }
 
-    /** In the order of their positions. */
+    /** A page of summaries, in the order of their positions. */
     @Tag(value = 91, since = FeatureLevel.THROTTLING)
     record InsightsList(List<InsightsSummary> summaries, boolean more) implements AdminResponse {
         public InsightsList {
@@ -297,7 +304,7 @@ public sealed interface AdminResponse {
     @Tag(value = 3, since = FeatureLevel.FIRST)
     record Failed(ApiError error) implements AdminResponse {}
 
-    /** Nothing was done. */
+    /** This auto-admin does not lead, and has done nothing. */
     @Tag(value = 4, since = FeatureLevel.FIRST)
     record NotLeader(Optional<NodeId> leader) implements AdminResponse {}
 }

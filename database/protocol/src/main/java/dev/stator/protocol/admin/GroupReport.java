@@ -3,10 +3,10 @@ package dev.stator.protocol.admin;
 import java.util.List;
 
 /**
- * A group of a partition.
+ * A replication group, for operators.
  *
- * @param table its name; of the group of the cluster's own metadata it is empty
- * @param leader by name; empty where none is known
+ * @param table the table's name; empty for the system group
+ * @param leader the leader's node name, or empty if it is unknown
  */
 public record GroupReport(long group, String table, String leader, List<MemberReport> members) {
     public GroupReport {

@@ -5,12 +5,12 @@ import dev.stator.protocol.nodes.NodeUsage;
 import java.util.Optional;
 
 /**
- * A node, and what is known of it at present.
+ * A node and its current state.
  *
- * @param isDown it answers nothing
- * @param replicas that it has, or is to have
- * @param leads of so many groups
- * @param usage empty where it has not told it lately
+ * @param isDown whether it does not answer
+ * @param replicas the number of replicas that it has or is assigned
+ * @param leads the number of groups that it leads
+ * @param usage empty if it has not reported recently
  */
 public record NodeReport(
         ClusterNode node, boolean isDown, int replicas, int leads, Optional<NodeUsage> usage) {}

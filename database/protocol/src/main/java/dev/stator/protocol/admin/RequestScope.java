@@ -5,8 +5,9 @@ import dev.stator.protocol.streams.StreamName;
 import java.util.List;
 
 /**
- * Tells which tables a request to auto-admin is about. The router sends it only if the operation
- * has bound a resource of each. A request implements the method, or one of the nested interfaces.
+ * Names the tables that a request to auto-admin is about. The router sends it only if the operation
+ * has authorized a resource of each. A request implements the method, or one of the nested
+ * interfaces.
  */
 public interface RequestScope {
     List<String> tableNames();

@@ -5,15 +5,16 @@ import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import java.util.List;
 
 /**
- * How far an epoch had come when a tenure ended. A copy of the cluster may have gone on from there.
+ * The state of an archive epoch when an auto-admin's term ended. A copy of the cluster may have
+ * continued from there.
  *
- * @param latestMicros the latest moment of any window
- * @param compacted the last folded run of each node
+ * @param latestMicros the latest time of any recovery window
+ * @param compacted each node's last compacted incarnation
  */
 public record TermEnd(long latestMicros, List<CompactedUploads> compacted) {
     /**
-     * Returns whether these nodes have uploaded all that was folded of them, so that it is their
-     * history.
+     * Returns whether these nodes have uploaded all that was compacted under their ids, which shows
+     * that the term is part of their history.
      */
     public boolean isHistoryOf(List<ConfirmedUploads> nodes) {
         List<Boolean> matches =

@@ -26,9 +26,9 @@ public final class CallCost {
     private CallCost() {}
 
     /**
-     * Returns the cost as far as the request tells.
+     * Estimates the cost from the request.
      *
-     * @param wireBytes of the call; zero if it comes from this process
+     * @param wireBytes the call's size; zero if it comes from this process
      */
     public static long of(PartitionRequest<?> request, int wireBytes) {
         return switch (request) {
@@ -59,7 +59,7 @@ public final class CallCost {
                 : wireBytes;
     }
 
-    /** Returns the whole cost as far as the answer tells; zero if it tells nothing. */
+    /** Estimates the whole cost from the answer; zero if the answer gives no basis. */
     public static long of(PartitionResponse response) {
         return switch (response) {
             case PartitionResponse.Written written ->

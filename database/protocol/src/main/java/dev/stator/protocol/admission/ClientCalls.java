@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of clients and jobs that wait for one shard. Each account is a flow of a {@link
- * FairQueue}.
+ * The calls of clients and jobs that wait for one shard. Each account has an equal share of a
+ * {@link FairQueue}.
  *
  * <p>While several accounts use the shard, a call is charged the time that the shard took to begin
  * it, and its {@link CallCost}. An account's gets, pages and writes then also have a <i>window</i>
@@ -89,7 +89,8 @@ public final class ClientCalls {
         long windowNanos;
 
         /**
-         * The least that a call takes of the window. No request tells how long its page will be.
+         * The minimum that a call occupies of the window, because a request does not show its
+         * page's size.
          */
         long expectedNanos;
 
@@ -97,7 +98,10 @@ public final class ClientCalls {
             this.expectedNanos = expectedNanos;
         }
 
-        /** Returns the number of the call that could begin now; the highest one if none could. */
+        /**
+         * Returns the number of the call that could begin now; {@code Long.MAX_VALUE} if none
+         * could.
+         */
         long nextNumber() {
             QueuedCall first = waiting.peek();
             return first == null || windowNanos >= WINDOW_NANOS ? Long.MAX_VALUE : first.number();
@@ -286,14 +290,16 @@ public final class ClientCalls {
         return lastCharged != null;
     }
 
-    /** The shard took this time to begin the call that {@link #next} has just returned. */
+    /**
+     * Charges the time that the shard took to begin the call that {@link #next} has just returned.
+     */
     public void took(long nanos) {
         if (lastCharged != null) {
             lastCharged.share.charge(Math.clamp(nanos, 0, MEASURED_NANOS_MAX));
         }
     }
 
-    /** The shard sends a message, which may be the answer to a call. */
+    /** Settles a call's cost and frees its window, if this outgoing message answers it. */
     public void onSend(Envelope envelope) {
         if (started.isEmpty() || !(envelope.message() instanceof PartitionAnswer answer)) {
             return;

@@ -3,8 +3,8 @@ package dev.stator.protocol.admission;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells whether several accounts have used a resource lately. While one account is alone, nothing
- * needs to be measured or held back.
+ * Detects whether several accounts have used a resource recently. While one account is alone,
+ * nothing needs to be measured or held back.
  */
 public final class Contention {
     static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -14,7 +14,6 @@ public final class Contention {
     private boolean isShared;
     private long changedAtNanos;
 
-    /** An account uses the resource now. */
     public void onUse(long account, long nowNanos) {
         if (isUsed && account != lastAccount) {
             isShared = true;

@@ -5,25 +5,25 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses which of several flows is served next, so that each flow that is ready gets an equal
- * share of the cost. It is start-time fair queueing (Goyal, Vin and Cheng, 1996), with costs that
- * are charged whenever they become known.
+ * Chooses which sub-queue is served next, so that all ready ones get an equal share of the cost. It
+ * is start-time fair queueing (Goyal, Vin and Cheng, 1996), with costs that are charged whenever
+ * they become known.
  *
- * <p>Each flow has a <i>position</i>: the cost that it was charged. The ready flow with the lowest
- * position is next. A flow that becomes ready goes on from the position at which the queue last
- * served. So it saves nothing up while it is idle, and it owes nothing for what it used while it
- * was alone.
+ * <p>A sub-queue's <i>virtual time</i> is the cost that it was charged, and the ready one with the
+ * lowest is next. One that becomes ready starts no earlier than the virtual time that was last
+ * served. So it earns no credit while it is idle, and has no debt for what it used while it was
+ * alone.
  *
- * @param <T> what keeps the items of a flow. The queue's owner bounds the number of flows
+ * @param <T> holds the items of a sub-queue. The owner bounds the number of sub-queues
  */
 public final class FairQueue<T> {
-    /** The flows that were ready when they were last looked at. */
+    /** The sub-queues that were ready when they were last checked. */
     private final PriorityQueue<SubQueue> listed = new PriorityQueue<>(this::compare);
 
     private long servedTime;
     private long turns;
 
-    /** The place of one account in the queue. */
+    /** The scheduling state of one account. */
     public final class SubQueue {
         private final T source;
         private final int costFactor;
@@ -31,7 +31,7 @@ public final class FairQueue<T> {
         private boolean isReady;
         private boolean isListed;
 
-        /** Its place among the listed flows. A charge leaves it too early, never too late. */
+        /** The sort key in the heap. After a charge it may be too low, but never too high. */
         private long listedTime;
 
         private long listedTurn;
@@ -41,13 +41,13 @@ public final class FairQueue<T> {
             this.costFactor = costFactor;
         }
 
-        /** Says whether the flow has an item that can be served. */
+        /** Sets whether the sub-queue has an item that can be served. */
         public void setReady(boolean ready) {
             isReady = ready;
             list();
         }
 
-        /** Charges the flow for an item that was served, at any time after that. */
+        /** Charges the sub-queue for an item that was served, at any time after that. */
         public void charge(long cost) {
             Invariants.check(cost >= 0, "a negative cost");
             virtualTime += cost * costFactor;
@@ -55,7 +55,7 @@ public final class FairQueue<T> {
 
         private void list() {
             if (isReady && !isListed) {
-                // Positions may wrap around, so only their differences count.
+                // Virtual times may wrap around, so only their differences count.
                 virtualTime = virtualTime - servedTime < 0 ? servedTime : virtualTime;
                 listedTime = virtualTime;
                 listedTurn = turns++;
@@ -66,7 +66,7 @@ public final class FairQueue<T> {
     }
 
     /**
-     * @param costFactor multiplies the flow's costs: 16 gives it a sixteenth of a share
+     * @param costFactor multiplies the sub-queue's costs: 16 gives it a sixteenth of a share
      */
     public SubQueue newSubQueue(T source, int costFactor) {
         return new SubQueue(source, costFactor);
@@ -83,8 +83,8 @@ public final class FairQueue<T> {
     }
 
     /**
-     * Returns the source of the flow whose turn it is, or null if no flow is ready. That flow is
-     * not ready again until it says so.
+     * Returns the source of the next sub-queue, or null if none is ready. The caller must mark that
+     * sub-queue as ready again.
      */
     public @Nullable T next() {
         for (SubQueue queue = listed.poll(); queue != null; queue = listed.poll()) {

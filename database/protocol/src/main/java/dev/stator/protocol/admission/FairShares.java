@@ -3,10 +3,10 @@ package dev.stator.protocol.admission;
 /**
  * The rule by which accounts share a bounded resource that cannot be taken back, such as memory.
  *
- * <p>Up to the bound, anybody may take, so a single account can use all of it. Above the bound lies
- * a reserve. Only an account that holds less than an equal share of the bound may take from it, and
- * the nearer it is to that share, the less. A second flood therefore leaves room for a small
- * account, too.
+ * <p>Up to the bound, any account may take more, so a single one can use all of it. Above the bound
+ * lies a reserve. Only an account that holds less than an equal share of the bound may take from
+ * it, and the nearer it is to that share, the less. A second flood therefore leaves capacity for a
+ * small account, too.
  *
  * @param bound what all accounts may hold without the reserve
  */

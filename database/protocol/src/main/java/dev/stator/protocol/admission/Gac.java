@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain GlobalBucket buckets} of tables.
  *
  * <p>All its state is soft. A claim carries the terms of its bucket and the balance that the router
- * was last told. So the node needs no metadata, talks to no other GAC node, and serves any bucket
+ * last received. So the node needs no metadata, talks to no other GAC node, and serves any bucket
  * that a router brings to it. Routers choose the node by the {@link GacRing}. Owned by one thread.
  */
 public final class Gac {
@@ -34,7 +34,7 @@ public final class Gac {
     /** The least recently claimed first. */
     private final SequencedMap<BucketId, GlobalBucket> buckets = new LinkedHashMap<>();
 
-    /** The auto-admin that was last heard to lead. It raises on-demand capacities. */
+    /** The last known leading auto-admin. It raises on-demand capacities. */
     private @Nullable Address admin;
 
     private long cleanedAtNanos;
@@ -68,7 +68,7 @@ public final class Gac {
         send.accept(new Envelope(self, router, new GrantTokens(request.callId(), grants)));
     }
 
-    /** Time passed. To be called every second, or more often. */
+    /** Drops unused buckets and reports peaks. Call it at least once a second. */
     public void tick(long nowNanos) {
         if (buckets.isEmpty() || nowNanos - cleanedAtNanos < LocalBuckets.REFRESH_NANOS) {
             return;
@@ -79,7 +79,7 @@ public final class Gac {
         reportPeaks();
     }
 
-    /** Tells of the on-demand capacities of which more than half is in use. */
+    /** Reports the on-demand capacities of which more than half is in use. */
     private void reportPeaks() {
         List<Peak> peaks = new ArrayList<>();
         buckets.forEach((id, bucket) -> {

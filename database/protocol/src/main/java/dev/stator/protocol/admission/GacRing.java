@@ -9,9 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Says which GAC node has the buckets of a table or index, and which nodes follow it. The nodes are
- * those of MemDS. Each table has its own order of them, by rendezvous hashing: a node that comes or
- * goes moves only its own tables, and these spread evenly over the others.
+ * Decides which GAC node has the buckets of a table or index, and which nodes are its fallbacks.
+ * The nodes are those of MemDS. Each table has its own order of them, by rendezvous hashing: a node
+ * that comes or goes moves only its own tables, and these spread evenly over the others.
  */
 public final class GacRing {
     private final List<NodeId> nodes;

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * count as spent.
  */
 final class GlobalBucket {
-    /** After a router has found that the nodes have no room, the burst is withheld for so long. */
+    /** The burst is withheld for this long after a router has reported overloaded nodes. */
     static final long OVERLOAD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Routers throttle only while the bucket holds less than the refill of this time. */
@@ -104,8 +104,8 @@ final class GlobalBucket {
     }
 
     /**
-     * Returns the tokens that the router held. If it had them from another node or an earlier run,
-     * it may know of spending that this bucket has missed.
+     * Returns the tokens that the router held. If it had them from another node or an earlier
+     * incarnation, it may know of spending that this bucket has missed.
      */
     private double reclaim(Address router, TokenClaim claim, long nowNanos) {
         Holder before = holders.remove(router);
@@ -169,7 +169,7 @@ final class GlobalBucket {
         return terms;
     }
 
-    /** Returns what all routers have lately admitted, in units a second. */
+    /** Returns what all routers have recently admitted, in units a second. */
     double consumedPerSecond() {
         double sum = 0;
         for (Holder holder : holders.values()) {

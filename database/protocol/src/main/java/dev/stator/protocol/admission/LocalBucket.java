@@ -20,16 +20,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens that one router holds of one bucket of GAC.
+ * The tokens that one router holds from a bucket of global admission control (GAC). They let the
+ * router admit most requests without a message.
  *
- * <p>A request is {@linkplain #offer offered}, then {@linkplain #examine examined}. If it is
- * admitted, its least cost is {@linkplain #take taken}; the answer {@linkplain #settle settles} the
- * difference. The allowance claims more before it runs out. When it is empty all the same:
+ * <p>A request is {@linkplain #offer offered}, and then {@linkplain #examine examined}. If it is
+ * admitted, its minimum cost is {@linkplain #take taken}, and its answer {@linkplain #settle
+ * settles} the difference. The bucket claims more tokens before it runs out, with at most one claim
+ * in flight. If it is empty nevertheless:
  *
  * <ul>
- *   <li>If GAC has just said that tokens are scarce, it throttles until its pause is over.
- *   <li>If {@link #FAILURES_MAX} claims in a row got no answer, it refills itself with its last
- *       share of the rate, until a grant comes.
+ *   <li>If GAC has just reported that tokens are scarce, it throttles until its pause is over.
+ *   <li>If {@link #FAILURES_MAX} claims in a row got no answer, it refills itself at its last share
+ *       of the rate, until a grant arrives.
  *   <li>Otherwise requests wait for the next grant.
  * </ul>
  */
@@ -39,16 +41,16 @@ public final class LocalBucket {
 
     static final int FAILURES_MAX = 3;
 
-    /** What a router that has no share takes of the rate while no GAC node answers. */
+    /** The fraction of the rate that a router without a share uses while no GAC node answers. */
     static final double DEFAULT_SHARE = 1.0 / 16;
 
     /** A bucket holds at least the refill of this time, so that uneven traffic passes. */
     static final int BURST_SECONDS_MIN = 2;
 
-    /** A router wants tokens for this time at its demand, which outlasts a refresh. */
+    /** A router claims enough tokens for this time, which is longer than the refresh interval. */
     private static final double PREFETCH_SECONDS = 3;
 
-    /** It claims early when less than this part of what it wanted is left. */
+    /** A router claims early when less than this fraction of its last claim is left. */
     private static final double LOW_WATER = 0.25;
 
     /** The weight of one request in the mean cost. */
@@ -66,13 +68,13 @@ public final class LocalBucket {
     private final Consumer<LocalBucket> claimSoon;
     private Spec spec;
 
-    /** Negative where requests have cost more than there was. */
+    /** Is negative if requests have cost more than the bucket held. */
     private double balanceUnits;
 
     private long expiresAtNanos;
     private double lowWaterUnits = Double.MIN_VALUE;
 
-    /** Since the last claim that was answered or is under way. */
+    /** The units spent since the last claim that was answered or is in flight. */
     private double spentUnits;
 
     private final RecentRate demand;
@@ -80,7 +82,7 @@ public final class LocalBucket {
     private double requestUnits = 1;
     private long usedAtNanos;
 
-    /** Whether the next claim says that the nodes have no room, and whether the last one did. */
+    /** Whether the next claim reports that the storage nodes are overloaded. */
     private boolean isOverloaded;
 
     private boolean wasOverloaded;
@@ -98,7 +100,7 @@ public final class LocalBucket {
     private boolean isScarce;
     private double share;
 
-    /** Null while GAC answers. */
+    /** Refills at the router's last share of the rate; null while GAC answers. */
     private @Nullable TokenBucket fallback;
 
     /** Bounded by the calls that a router has in flight. */
@@ -106,7 +108,7 @@ public final class LocalBucket {
 
     private double waitingUnits;
 
-    /** Names the bucket and says what it is like at present. */
+    /** Identifies the bucket, and has its current limit. */
     public record Spec(TableDescriptor table, BucketId bucket, RateLimit limit) {
         public static Spec of(Throttling throttling, TableDescriptor table, BucketId bucket) {
             Throughput throughput = table.settings().billing().throughput();
@@ -121,7 +123,7 @@ public final class LocalBucket {
     }
 
     /**
-     * @param ageMillis of the table, which has no more unused capacity than it has had time for
+     * @param ageMillis the table's age, which bounds the burst that it can have saved
      */
     LocalBucket(Spec spec, long ageMillis, long nowNanos, Consumer<LocalBucket> claimSoon) {
         this.spec = spec;
@@ -151,7 +153,10 @@ public final class LocalBucket {
         }
     }
 
-    /** Takes a limit that has changed without a request. GAC believes only an allowance in use. */
+    /**
+     * Applies a limit that has changed without a request. The bucket then counts as used, because
+     * GAC ignores the limit in an idle bucket's claim.
+     */
     public void onLimitChanged(Spec present, long nowNanos) {
         if (!present.limit().equals(limit()) && present.limit().unitsPerSecond() > 0) {
             update(present, nowNanos);
@@ -180,7 +185,7 @@ public final class LocalBucket {
         }
     }
 
-    /** Decides about a request that was offered. Claims tokens if it says to wait. */
+    /** Decides about a request that was offered. Claims tokens if the request must wait. */
     public Verdict examine(long nowNanos) {
         if (balanceUnits > 0) {
             return Verdict.ADMIT;
@@ -231,7 +236,7 @@ public final class LocalBucket {
         demand.add(Math.max(0, requestUnits - leastUnits));
     }
 
-    /** The nodes have no room. GAC is told, and withholds the burst. */
+    /** Reports to GAC that the storage nodes are overloaded, so that it withholds the burst. */
     public void onOverload(long nowNanos) {
         isOverloaded = true;
         if (!wasOverloaded && fallback == null && !isPaused(nowNanos)) {
@@ -239,7 +244,7 @@ public final class LocalBucket {
         }
     }
 
-    /** Returns the most that the bucket can hold now, by what GAC said last. */
+    /** Returns the most that the global bucket can hold now, by GAC's last answer. */
     private double burstUnits(long nowNanos) {
         double seconds = fallback == null ? (nowNanos - globalAtNanos) / NANOS_PER_SECOND : 0;
         return Math.min(capacityUnits(), globalUnits + limit().unitsPerSecond() * seconds);
@@ -266,8 +271,8 @@ public final class LocalBucket {
     }
 
     /**
-     * Renews the tokens of an allowance in use, and gives back those of an idle one. An idle one
-     * goes on asking until the bucket is full, so that the router can tell how much it holds.
+     * Renews the tokens of a bucket in use, and returns those of an idle one. An idle bucket keeps
+     * asking until the global bucket is full, so that the router can report its balance.
      */
     void refresh(long nowNanos) {
         boolean isSettled = fallback == null && balanceUnits <= 0 && spentUnits == 0;
@@ -276,7 +281,7 @@ public final class LocalBucket {
         }
     }
 
-    /** Returns whether the allowance can be dropped without a loss. */
+    /** Returns whether the bucket can be dropped without a loss. */
     boolean isEvictable(long nowNanos) {
         long burstNanos = TimeUnit.SECONDS.toNanos(limit().burstSeconds());
         return !isClaiming && nowNanos - usedAtNanos > LocalBuckets.KEPT_NANOS + burstNanos;
@@ -313,7 +318,7 @@ public final class LocalBucket {
     }
 
     /**
-     * @param pauseNanos for how long the allowance does not claim early
+     * @param pauseNanos for how long the bucket does not claim early
      */
     void granted(NodeId from, TokenClaim claim, Grant grant, long nowNanos, long pauseNanos) {
         isClaiming = false;
@@ -331,7 +336,7 @@ public final class LocalBucket {
         wake();
     }
 
-    /** The claim is repeated at the next node, or the allowance goes on with its last share. */
+    /** Retries the claim at the next node, or falls back to the last share of the rate. */
     void unanswered(TokenClaim claim, long nowNanos) {
         isClaiming = false;
         failures = Math.min(failures + 1, FAILURES_MAX);

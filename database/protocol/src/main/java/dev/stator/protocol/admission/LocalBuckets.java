@@ -26,28 +26,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A router's side of global admission control: it has the router's {@link LocalBucket}s, and
- * carries their claims to the GAC nodes. The claims of one turn of the agenda share one message a
- * node.
+ * carries their claims to the GAC nodes. The claims of one turn of the task queue share one message
+ * a node.
  *
  * <p>A claim goes to the first node of its table's {@linkplain GacRing ring} that is no suspect. A
- * node that leaves a message unanswered becomes a suspect. Claims that pass it by send it a probe,
- * a message without claims, and any answer clears it. So requests wait for a dead node only once,
- * and a router soon returns to a node that was only slow.
+ * node that leaves a message unanswered becomes a suspect. Claims that skip it send it a probe, a
+ * message without claims, and any answer clears it. So requests wait for a dead node only once, and
+ * a router soon returns to a node that was only slow.
  */
 public final class LocalBuckets {
-    /** How often an allowance in use renews its tokens. */
+    /** How often a bucket in use renews its tokens. */
     public static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** How long a GAC node may take before the next one is asked. */
     static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** The mean time between two claims of an allowance that runs low. */
+    /** The mean time between two claims of a bucket that runs low. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** An allowance is kept for so long after its bucket could have filled. */
+    /** An idle local bucket is kept for this long after its global bucket could have filled. */
     static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** At the bound the least recently used allowance is dropped, and its tokens count as spent. */
+    /** At the bound the least recently used bucket is dropped, and its tokens count as spent. */
     static final int BUCKETS_MAX = 50_000;
 
     private static final int LOOK_UPS_MAX = 1_024;
@@ -78,9 +78,9 @@ public final class LocalBuckets {
     private boolean isRefreshing;
 
     /**
-     * @param onBalance gets the units that a bucket holds, each time that GAC tells them
-     * @param lookUp gets each idle allowance with every refresh, to find its present limit
-     * @param seed differs between runs, so that a late answer to an earlier run is not taken
+     * @param onBalance receives a global bucket's balance from each grant
+     * @param lookUp receives the idle buckets at each refresh, to find their current limits
+     * @param seed differs between incarnations, so that a late answer to an earlier one is ignored
      */
     public LocalBuckets(
             Address self,
@@ -97,16 +97,15 @@ public final class LocalBuckets {
         this.lastCallId = seed >>> UNUSED_SEED_BITS;
     }
 
-    /** The cluster has these nodes from now on. */
     public void setNodes(List<ClusterNode> nodes) {
         ring = new GacRing(nodes);
         suspects.removeIf(node -> !ring.has(node));
     }
 
     /**
-     * Returns the allowance for a bucket, which has this limit from now on.
+     * Returns the local bucket, which it creates or updates to this limit.
      *
-     * @param ageMillis of the table
+     * @param ageMillis the table's age
      */
     public LocalBucket of(Spec subject, long ageMillis) {
         LocalBucket localBucket = localBuckets.get(subject.bucket());
@@ -188,7 +187,7 @@ public final class LocalBuckets {
         tasks.after(ANSWER_NANOS + roundTripNanos, () -> lost(callId));
     }
 
-    /** GAC nodes may be in zones that are this far away. */
+    /** Extends the timeout by the round trip to GAC nodes in other zones. */
     public void expectRoundTrip(long nanos) {
         roundTripNanos = nanos;
     }
@@ -214,7 +213,7 @@ public final class LocalBuckets {
         }
     }
 
-    /** The message with this identifier will not be answered, unless it has been. */
+    /** Fails a call, unless it was answered already. */
     public void lost(long callId) {
         PendingCall call = end(callId);
         if (call == null) {
@@ -236,7 +235,7 @@ public final class LocalBuckets {
         return call;
     }
 
-    /** Nothing that was sent to the node will be answered. */
+    /** Fails all pending calls to the node. */
     public void disconnected(NodeId node) {
         pending.entrySet().stream()
                 .filter(call -> call.getValue().node().equals(node))

@@ -4,11 +4,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Makes background work yield to clients, by a pause after each step. Without clients there is no
- * pause. With busy clients the work keeps its least part of the time. In between, the pause grows
+ * pause. With busy clients the work keeps a minimum share of the time. In between, the pause grows
  * with the square of the load.
  */
 public final class Pacer {
-    /** A step that costs more than this can pay for gets more than the least part. */
+    /** The longest pause. A step that would need a longer one gets more than the minimum share. */
     static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final int slowdownMax;
@@ -19,13 +19,13 @@ public final class Pacer {
     private long paidAtNanos;
 
     /**
-     * @param slowdownMax with busy clients the work gets one in so many parts of the time
+     * @param slowdownMax with busy clients, the work's share of the time is one divided by this
      */
     public Pacer(int slowdownMax) {
         this.slowdownMax = slowdownMax;
     }
 
-    /** A step that has just ended has cost so much. */
+    /** Records the cost of a step that has just ended. */
     public void spent(long costNanos, long nowNanos) {
         unpaidNanos =
                 Math.min(unpaidNanos + costNanos, (double) PAUSE_NANOS_MAX / (slowdownMax - 1));

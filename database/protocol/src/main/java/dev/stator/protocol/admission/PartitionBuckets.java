@@ -16,7 +16,7 @@ import dev.stator.protocol.throttling.ThrottlingMode;
  * overdraw the bucket, and their answers tell the router for how long to begin no further ones.
  */
 public final class PartitionBuckets {
-    /** What the bucket says to a call. */
+    /** The decision about a call. */
     public enum Verdict {
         /** The call is served and debited. */
         ADMIT,
@@ -39,7 +39,7 @@ public final class PartitionBuckets {
     /**
      * Examines a client's call, and debits its least cost if it is admitted.
      *
-     * @param least not free
+     * @param least the minimum cost, which must not be zero
      */
     public Verdict admit(
             Throttling throttling,
@@ -60,7 +60,10 @@ public final class PartitionBuckets {
         return isEnforced ? Verdict.THROTTLE : Verdict.REPORT;
     }
 
-    /** A search that costs more than the bucket holds would otherwise never end. */
+    /**
+     * Later pages of a vector search are never throttled, or a search that costs more than the
+     * bucket holds would never end.
+     */
     public static boolean continuesSearch(PartitionRequest<?> request) {
         return request instanceof PartitionRequest.Range range
                 && range.search().filter(VectorSearch::isContinued).isPresent();

@@ -11,7 +11,7 @@ import dev.stator.model.table.Throughput;
  *
  * @param unitsPerSecond zero if every request is throttled
  * @param burstSeconds for how many seconds unused capacity is kept
- * @param cause what a throttled client is told
+ * @param cause the reason that a throttled client gets
  */
 public record RateLimit(long unitsPerSecond, int burstSeconds, Limit cause) {
 

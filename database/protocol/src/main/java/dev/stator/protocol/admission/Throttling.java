@@ -13,7 +13,7 @@ import dev.stator.protocol.throttling.ThrottlingSetting;
  * @param isAvailable false below the feature level of throttling, where tags have no effect either
  */
 public record Throttling(ThrottlingMode mode, ThrottlingSetting setting, boolean isAvailable) {
-    /** The state of a cluster in which nobody has asked for throttling. */
+    /** The default state of a cluster. */
     public static final Throttling OFF = of(ThrottlingMode.OFF, ThrottlingSetting.DEFAULT);
 
     public static final Throttling UNAVAILABLE =
@@ -24,7 +24,7 @@ public record Throttling(ThrottlingMode mode, ThrottlingSetting setting, boolean
         return new Throttling(setting.mode().orElse(configured), setting, true);
     }
 
-    /** Returns what is left of this at a feature level. */
+    /** Returns this state, or the unavailable one if the feature level is too low. */
     public Throttling atLevel(int inForce) {
         return inForce < FeatureLevel.THROTTLING ? UNAVAILABLE : this;
     }

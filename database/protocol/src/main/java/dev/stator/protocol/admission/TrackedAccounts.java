@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state that one owner keeps for each account, for at most {@link #ACCOUNTS_MAX} accounts. At
- * the bound a new account replaces an idle one that was not used lately. If none is found, the new
- * account shares one state with all others that found none.
+ * the bound a new account replaces an idle one that was not used recently. If none is found, the
+ * new account shares one state with all others that found none.
  */
 public final class TrackedAccounts<S> {
     public static final int ACCOUNTS_MAX = 1_024;
@@ -32,7 +32,7 @@ public final class TrackedAccounts<S> {
     private @Nullable S last;
 
     /**
-     * @param create makes the state of an account
+     * @param create creates the state of an account
      * @param isIdle whether a state holds nothing, and may be forgotten
      */
     public TrackedAccounts(LongFunction<S> create, Predicate<S> isIdle) {

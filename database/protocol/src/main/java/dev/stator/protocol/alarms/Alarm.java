@@ -28,7 +28,10 @@ public record Alarm(
         return AlarmKind.pageOf(name);
     }
 
-    /** Returns whether the same alarm of another node has another cause. */
+    /**
+     * Returns whether the cause is specific to the node, so that the same alarm on another node is
+     * a separate problem.
+     */
     public boolean isOfItsNode() {
         return subject.isEmpty()
                 ? !name.equals(AlarmKind.BACKUPS_LOST.title())

@@ -437,7 +437,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
                     "Check the URL and the receiver's log. The receiver must answer within 10 s, with at most 1 MiB. The node retries every 5 s."));
 
     public enum Severity {
-        /** Clients fail, or data is at risk: somebody has to act now. */
+        /** Clients fail, or data is at risk: an operator has to act now. */
         @Tag(1)
         CRITICAL,
         @Tag(0)
@@ -464,7 +464,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
     private final Severity severity;
     private final int holdSeconds;
 
-    @SuppressWarnings("ImmutableEnumChecker") // Its list is one of List.of.
+    @SuppressWarnings("ImmutableEnumChecker") // Its list comes from List.of, and so is immutable.
     private final Help help;
 
     AlarmKind(String title, Severity severity, int holdSeconds, Help help) {

@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * ended    the condition was absent or covered for {@link #CLEAR_AFTER_MILLIS}; announced once
  * </pre>
  *
- * <p>A condition has lasted if it was present and not covered for the whole waiting time. It has
- * also lasted if one of its causes was first seen without a cover that long ago, and was present
- * for more than half of the last waiting time. Covered time counts for that until the covering
- * alarm fires, which then accounts for it.
+ * <p>A condition is <em>covered</em> while a more general alarm replaces it. It has <em>lasted</em>
+ * if it was present and not covered for the whole waiting time. It has also lasted if one of its
+ * causes was first seen without a cover that long ago, and was present for more than half of the
+ * last waiting time. Covered time counts for that until the covering alarm fires, which then
+ * accounts for it.
  *
  * <p>While a node restarts, the times of the causes are forgotten. So the brief faults of a rolling
  * restart do not add up.
@@ -231,7 +232,7 @@ public final class AlarmRegistry {
                 0);
     }
 
-    /** Returns the alarms that have ended lately, and then those that fire. */
+    /** Returns the alarms that have ended recently, and then those that fire. */
     public List<Alarm> all() {
         List<Alarm> all = new ArrayList<>(ended);
         entries.forEach((key, entry) -> {

@@ -26,7 +26,7 @@ public final class BurnRates {
     /** Fewer failures in the short window raise no alarm, however few requests there are. */
     static final int FAILURES_MIN = 5;
 
-    /** One round of a canary that meets a change of leaders fails up to half as many calls. */
+    /** A change of leaders can fail up to half this many calls in one round of a canary. */
     static final int CANARY_FAILURES_MIN = 60;
 
     /** Reads and writes, of tables and of their accounts. */
@@ -160,7 +160,7 @@ public final class BurnRates {
     }
 
     /**
-     * Returns whether an account has had requests lately, and burns by neither reads nor writes.
+     * Returns whether an account has had requests recently, and burns by neither reads nor writes.
      */
     private static boolean servesAnAccount(Map<Key, Windows> known) {
         Map<Subject, Boolean> served = new LinkedHashMap<>();

@@ -7,13 +7,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** When one cause was present within the last waiting time of its alarm. */
+/** Records when one cause was present during the last waiting time of its alarm. */
 final class CauseHistory {
-    /** With an update each second, the longest waiting time has fewer spans. */
+    /** With an update each second, the longest waiting time has fewer intervals. */
     private static final int INTERVALS_MAX = 256;
 
     /**
-     * A cause that appears counts for at most so long before, since the process may have frozen.
+     * A new cause is backdated by at most this time, because the process may have been frozen since
+     * the previous update.
      */
     private static final long APPEARED_MILLIS_MAX = 2_000;
 
@@ -32,7 +33,7 @@ final class CauseHistory {
     /**
      * Records that the cause is present.
      *
-     * @param beforeMillis the time of the book's previous update
+     * @param beforeMillis the time of the registry's previous update
      */
     void add(List<Condition.Key> covers, long beforeMillis, ClockReading now) {
         if (first == null && covers.isEmpty()) {

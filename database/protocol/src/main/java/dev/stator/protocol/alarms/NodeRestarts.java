@@ -7,14 +7,17 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the restart of a node from a node that comes and goes. A node counts as restarting if it is
- * unheard for the first time lately, and for less than the waiting time of NodeUnheard.
+ * Distinguishes a restarting node from a flapping one. A node counts as restarting if it has no
+ * other recent downtime, and has been unreachable for less than the waiting time of NodeUnheard.
  */
 final class NodeRestarts {
-    /** A node that is unheard again within this time comes and goes. */
+    /** A node that is unreachable again within this time is flapping. */
     private static final long RECENT_MILLIS = 90_000;
 
-    /** A process that starts hears no other node at first, which says nothing about those. */
+    /**
+     * Downtimes that begin this soon after the start are not remembered, because a new process
+     * reaches no node at first.
+     */
     private static final long START_MILLIS = 10_000;
 
     private static final long RESTART_MILLIS_MAX =
@@ -26,7 +29,7 @@ final class NodeRestarts {
     private final Map<String, Long> lastUnreachableMillis = new LinkedHashMap<>();
     private OptionalLong startMillis = OptionalLong.empty();
 
-    /** Takes the names of all nodes that are unheard now. */
+    /** Takes the names of all nodes that are unreachable now. */
     void update(List<String> unreachable, long nowMillis) {
         startMillis = OptionalLong.of(startMillis.orElse(nowMillis));
         downtimes.keySet().retainAll(unreachable);

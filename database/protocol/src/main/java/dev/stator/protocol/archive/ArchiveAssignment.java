@@ -12,21 +12,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What auto-admin wants of the archivist on its own node. Each assignment replaces the one before.
- * One with another epoch or token makes the archivist begin anew.
+ * Auto-admin's instructions for the archiver on its own node. Each assignment replaces the previous
+ * one. A new epoch or token restarts the archiver.
  *
  * @param confirmedUploads the log objects that the cluster's nodes have reported; no others may be
  *     read
- * @param tables the archived tables that exist, in order, the system group's first. A table that is
- *     no longer named was deleted, or is archived no longer
- * @param checkRequest each change to a value other than zero asks for a check of all objects at
- *     once
+ * @param tables the archived tables in order, the system group's first. A table that is no longer
+ *     listed was deleted, or is no longer archived
+ * @param checkRequest each change to a non-zero value requests an immediate check of all objects
  * @param level the feature level in force
- * @param acceptedLosses the tables whose {@link RestorableSpans#losses} the operator gives up
- * @param needs one for each epoch that the cluster has left, wherever that lies
- * @param requestedTables the tables of the demand that is under way, whose marks go into the next
- *     manifest
- * @param confirmedMillis when an operator has last said that the clocks are right, or zero
+ * @param acceptedLosses the tables whose {@link RestorableSpans#losses} an operator has accepted
+ * @param needs one for each earlier epoch of the cluster, at any location
+ * @param requestedTables the tables of the current upload request, whose watermarks go into the
+ *     next manifest
+ * @param confirmedMillis when an operator last confirmed the clocks, or zero
  */
 public record ArchiveAssignment(
         Claim claim,
@@ -52,17 +51,17 @@ public record ArchiveAssignment(
     }
 
     /**
-     * A tenure's claim to an epoch, as the system group has committed it.
+     * A term's claim to an epoch, as the system group has committed it.
      *
      * @param epoch a random positive number
-     * @param token goes into each manifest that this archivist publishes
-     * @param knownTokens those of the cluster's last tenures, this one included. A latest manifest
-     *     with any other token makes the epoch {@link ArchiveStatus.State#FOREIGN}
-     * @param isConfirmed whether auto-admin has held the nodes' reports against {@link
-     *     ArchiveStatus.Manifest#compacted}. Until then the archivist reads the latest manifest and
-     *     tells its status, and writes and deletes nothing
-     * @param retentionMillis the time by which things expired in the epoch before, or zero. A new
-     *     epoch goes on from it
+     * @param token the fencing token of each manifest that this archiver publishes
+     * @param knownTokens the tokens of the cluster's last terms, including this one. A latest
+     *     manifest with any other token makes the epoch {@link ArchiveStatus.State#FOREIGN}
+     * @param isConfirmed whether auto-admin has compared the nodes' reports with {@link
+     *     ArchiveStatus.Manifest#compacted}. Until then the archiver only reads the latest manifest
+     *     and reports its status
+     * @param retentionMillis the time that governed expiry in the previous epoch, or zero. A new
+     *     epoch continues from it
      */
     public record Claim(
             long epoch,
@@ -85,7 +84,7 @@ public record ArchiveAssignment(
     /**
      * An archived table.
      *
-     * @param retentionMillis how far its window reaches back
+     * @param retentionMillis how far its recovery window reaches back
      * @param partitions as the table's record has them, which may lag behind a split
      */
     public record Table(
@@ -111,13 +110,13 @@ public record ArchiveAssignment(
     }
 
     /**
-     * What the cluster needs of an earlier epoch.
+     * The data that the cluster still needs from an earlier epoch.
      *
-     * @param untilMicros the windows of its tables have the epoch's moments up to this one
-     * @param pins the moments of its backups
+     * @param untilMicros recovery windows use the epoch up to this time
+     * @param pins the points in time of its backups
      */
     public record EpochNeed(long epoch, long untilMicros, List<Pin> pins) {}
 
-    /** Keeps a moment of a table from retention, also when the table is no longer named. */
+    /** Protects a table's point in time from expiry, even if the table is no longer assigned. */
     public record Pin(TableId table, long micros) {}
 }

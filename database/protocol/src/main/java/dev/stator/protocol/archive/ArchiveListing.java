@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param location empty if the node of auto-admin has no archive
  * @param nowMillis the clock of that node
- * @param status empty until the archivist has told one; its windows are in {@code tables}
+ * @param status empty until the archiver has reported one; its windows are in {@code tables}
  * @param isChecking whether a check of all objects was asked for and has not ended
  * @param lastTable the id after which the next page of tables begins; empty on the last one
  */
@@ -45,7 +45,7 @@ public record ArchiveListing(
      * An archived table.
      *
      * @param name empty for the system group's table
-     * @param window empty while no moment can be restored
+     * @param window empty while no point in time can be restored
      */
     public record Table(
             TableId id,
@@ -57,7 +57,7 @@ public record ArchiveListing(
     /**
      * A storage node.
      *
-     * @param spool empty if the node is away, or has not reported yet
+     * @param spool empty if the node is down, or has not reported yet
      */
     public record Node(String name, Optional<ArchiveReport.Spool> spool) {}
 }

@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What auto-admin wants of one storage node's spool. It repeats the orders about once a second, and
- * each replaces the one before. A node keeps the choice of tables across its restarts.
+ * Auto-admin's instructions for one storage node's spool. It resends the orders about once a
+ * second, and each replaces the one before. A node keeps the choice of tables across its restarts.
  *
  * @param epoch the epoch that readers of the archive use, or zero while none is confirmed
  * @param spoolsAll whether every table is archived, whatever {@code tables} says
  * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}.
  *     See {@link #TABLES_MAX}
- * @param fullCopies the bases that this node is to take; one that is no longer named may be given
- *     up
- * @param uploadRequest each change to a value other than zero asks the node for the marks of the
- *     {@link #requestedTables} tables and for an upload, at once
+ * @param fullCopies the full copies that this node is to take; one that is no longer named may be
+ *     abandoned
+ * @param uploadRequest each change to a value other than zero asks the node for the watermarks of
+ *     the {@link #requestedTables} tables and for an upload, at once
  */
 public record ArchiveOrders(
         long epoch,
@@ -27,13 +27,13 @@ public record ArchiveOrders(
         List<FullCopyOrder> fullCopies,
         long uploadRequest,
         @Tail(since = FeatureLevel.HELD_COPIES) Optional<Detail> detail) {
-    /** How many bases one node is asked for at a time. */
+    /** How many full copies one node is asked for at a time. */
     public static final int FULL_COPIES_MAX = 64;
 
     /** Where all tables are archived, orders name only so many, the newest. */
     public static final int TABLES_MAX = 128;
 
-    /** A demand for more tables is one for all. */
+    /** An upload request for more tables applies to all. */
     public static final int REQUESTED_TABLES_MAX = 1_024;
 
     public static final ArchiveOrders NONE = new ArchiveOrders(0, false, List.of(), List.of(), 0);
@@ -58,14 +58,15 @@ public record ArchiveOrders(
     }
 
     /**
-     * Returns empty if the node is to upload every entry. Otherwise it may hold back those of
-     * groups that it does not lead, and this answers its last {@link ArchiveReport#heldGroups}.
+     * Returns the answer to the node's last {@link ArchiveReport#heldGroups}. If it is present, the
+     * node may hold back the entries of groups that it does not lead. Otherwise it must upload
+     * every entry.
      */
     public Optional<CompactedLogs> compacted() {
         return detail.flatMap(Detail::compacted);
     }
 
-    /** Returns the tables whose marks the demand asks for. None stands for all. */
+    /** Returns the tables whose watermarks are requested. An empty list means all. */
     public List<TableId> requestedTables() {
         return detail.map(Detail::requestedTables).orElse(List.of());
     }
@@ -77,23 +78,23 @@ public record ArchiveOrders(
         }
     }
 
-    /** How far a published manifest of the epoch has the logs of some groups. */
+    /** The LSNs up to which a published manifest of the epoch contains some groups' logs. */
     public record CompactedLogs(List<CompactedLsn> groups) {
         public CompactedLogs {
             groups = List.copyOf(groups);
         }
     }
 
-    /** The archivist has no use for any further copy of an entry up to this LSN. */
+    /** The archiver has no use for any further copy of an entry up to this LSN. */
     public record CompactedLsn(GroupId group, long lsn) {
         /** In the place of an LSN: the group waits at a hole, so its copies are wanted now. */
         public static final long HOLE = -1;
     }
 
     /**
-     * Asks for a base of the node's replica.
+     * Requests a full copy of the node's replica.
      *
-     * @param number tells orders apart: a run of a node takes one base for each group and number
+     * @param number identifies the order: an incarnation takes one copy for each group and number
      */
     public record FullCopyOrder(GroupId group, long number) {}
 }

@@ -7,16 +7,15 @@ import dev.stator.replication.GroupId;
 import java.util.List;
 
 /**
- * What a storage node tells auto-admin of its spool, in answer to {@link ArchiveOrders}.
+ * A storage node's report on its spool, in answer to {@link ArchiveOrders}.
  *
- * @param uploads the log objects that the node's directory vouches for, by run, the oldest run
- *     first. A sequence is reported only once the directory has recorded it durably, since a report
- *     that falls behind an earlier one shows a directory that was put back
- * @param servedRequest the last {@link ArchiveOrders#uploadRequest} whose marks and entries are
- *     among the uploads, or zero
- * @param fullCopiesUnderWay the groups whose ordered base is not uploaded to its end yet
- * @param scrubRequests what the node's scrub asks of the archive
- * @param heldGroups the groups of which the node holds entries back; beyond {@link #HELD_MAX} they
+ * @param uploads the log objects that the node's directory confirms, by incarnation, the oldest
+ *     first. A sequence number is reported only once it is durable, because a report that falls
+ *     behind an earlier one indicates a restored directory
+ * @param servedRequest the last {@link ArchiveOrders#uploadRequest} whose watermarks and entries
+ *     are uploaded, or zero
+ * @param fullCopiesUnderWay the groups whose requested full copy is not completely uploaded yet
+ * @param heldGroups the groups whose entries the node holds back; beyond {@link #HELD_MAX} they
  *     take turns
  */
 public record ArchiveReport(
@@ -26,7 +25,7 @@ public record ArchiveReport(
         Spool spool,
         ScrubRequests scrubRequests,
         @Tail(since = FeatureLevel.HELD_COPIES) List<GroupId> heldGroups) {
-    /** How many runs a report names at most. */
+    /** How many incarnations a report names at most. */
     public static final int INCARNATIONS_MAX = 64;
 
     public static final int HELD_MAX = 512;
@@ -55,10 +54,10 @@ public record ArchiveReport(
     }
 
     /**
-     * The log objects of one run of a node, which are numbered from 1 on without a hole.
+     * The log objects of one incarnation of a node, which are numbered from 1 on without a hole.
      *
-     * @param incarnation the random name of the run
-     * @param sequence the highest number, or zero if the run has no object
+     * @param incarnation the random name of the incarnation
+     * @param sequence the highest number, or zero if the incarnation has no object
      */
     public record Uploaded(@Fixed long incarnation, long sequence) {}
 
@@ -67,7 +66,7 @@ public record ArchiveReport(
      *
      * @param bytes what waits for an upload
      * @param ageMillis for how long the oldest of it has waited
-     * @param lostBytes what has given way to the spool's bound in this run of the node
+     * @param lostBytes what was dropped at the spool's bound in this incarnation of the node
      * @param lastError why the last upload failed; empty if it succeeded
      */
     public record Spool(long bytes, long ageMillis, long lostBytes, String lastError) {
@@ -78,7 +77,7 @@ public record ArchiveReport(
      * What a node's scrub asks of the archive.
      *
      * @param uploadsWanted each change to a value other than zero makes all nodes upload at once
-     * @param contradictions repeated until the archive has a later base of the group
+     * @param contradictions resent until the archive has a later full copy of the group
      */
     public record ScrubRequests(long uploadsWanted, List<Contradiction> contradictions) {
         public static final ScrubRequests NONE = new ScrubRequests(0, List.of());

@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the archivist tells auto-admin. Windows and folded objects are those of a published
- * manifest.
+ * The archiver's report to auto-admin. Its recovery windows and compacted objects come from a
+ * published manifest.
  *
- * @param epoch of the assignment that this answers
- * @param token of the assignment that this answers
+ * @param epoch the epoch of the assignment that this answers
+ * @param token that assignment's token
  * @param lastError why the last request to the object store failed, or why the epoch is foreign;
- *     empty if all is well
- * @param windows one for each table that has a restorable moment, in the order of the tables
+ *     otherwise empty
+ * @param windows one for each restorable table, in the order of the tables
  * @param findings the most recent ones, at most {@link #FINDINGS_MAX}, the oldest first
- * @param wantedFullCopies the groups that have no whole chain, in order
+ * @param wantedFullCopies the groups without an intact archived log, in order
  * @param spans is not sent to other nodes
  */
 public record ArchiveStatus(
@@ -68,7 +68,7 @@ public record ArchiveStatus(
         wantedFullCopies = List.copyOf(wantedFullCopies);
     }
 
-    /** Returns the status of an archivist that knows nothing of the epoch's contents. */
+    /** Returns the status of an archiver that knows nothing of the epoch's contents. */
     public static ArchiveStatus without(long epoch, long token, State state, String lastError) {
         return new ArchiveStatus(
                 epoch,
@@ -129,7 +129,7 @@ public record ArchiveStatus(
                 check);
     }
 
-    /** Where the archivist stands with its epoch. */
+    /** The archiver's relation to its epoch. */
     public enum State {
         /** It has not read the epoch's latest manifest yet. */
         @Tag(0)
@@ -137,7 +137,7 @@ public record ArchiveStatus(
         /** The epoch has no manifest, or its latest has a known token. */
         @Tag(1)
         OPEN,
-        /** The latest manifest has an unknown token, or cannot be used. The archivist rests. */
+        /** The latest manifest has an unknown token, or cannot be used. The archiver is idle. */
         @Tag(2)
         FOREIGN
     }
@@ -146,7 +146,7 @@ public record ArchiveStatus(
      * The latest manifest.
      *
      * @param number zero if the epoch has none
-     * @param storedBytes the size of its layers
+     * @param storedBytes the size of its sorted runs
      */
     public record Manifest(
             long number,
@@ -168,7 +168,7 @@ public record ArchiveStatus(
                     .orElse(List.of());
         }
 
-        /** Returns whether the last of these log objects of a node is done with. */
+        /** Returns whether the last of these log objects of a node is compacted. */
         public boolean hasCompacted(NodeId node, List<Uploaded> uploads) {
             List<Uploaded> incarnations = incarnationsOf(node);
             return uploads.reversed().stream()
@@ -180,9 +180,9 @@ public record ArchiveStatus(
         }
 
         /**
-         * Returns whether a node has gone on beyond what a report of it says: in a run that the
-         * report names, or in the run after one. A report that knows none of the runs proves
-         * nothing, since an empty directory may have taken the node's place.
+         * Returns whether the manifest has log objects beyond a node's report, from a reported
+         * incarnation or a later one. A report that shares no incarnation with the manifest proves
+         * nothing, because the node's disk may have been replaced.
          */
         public boolean isAheadOf(NodeId node, List<Uploaded> reported) {
             boolean knowsEarlier = false;
@@ -204,17 +204,14 @@ public record ArchiveStatus(
         }
     }
 
-    /** The log objects of one node that are done with, by run, in the order of its reports. */
+    /** The compacted log objects of one node, by incarnation, in the order of its reports. */
     public record CompactedUploads(NodeId node, List<Uploaded> incarnations) {
         public CompactedUploads {
             incarnations = List.copyOf(incarnations);
         }
     }
 
-    /**
-     * The moments to which a table can be restored: from the earliest to the latest, both included,
-     * but for the gaps.
-     */
+    /** A table's recovery window. It includes both ends, and excludes the gaps. */
     public record Window(TableId table, long earliestMicros, long latestMicros, List<Gap> gaps) {
         public Window {
             gaps = List.copyOf(gaps);
@@ -228,10 +225,11 @@ public record ArchiveStatus(
     }
 
     /**
-     * Moments that cannot be restored.
+     * Points in time that cannot be restored.
      *
      * @param fromMicros the first of them
-     * @param toMicros the first that can be restored again, or {@link #OPEN} until a base ends it
+     * @param toMicros the first that can be restored again, or {@link #OPEN} until a full copy ends
+     *     it
      */
     public record Gap(long fromMicros, long toMicros) {
         public static final long OPEN = Long.MAX_VALUE;
@@ -246,7 +244,7 @@ public record ArchiveStatus(
      *
      * @param group empty where the finding is not about one group
      * @param detail a sentence for operators that names the object or the LSNs
-     * @param isOpen whether a base that ends it is still wanted
+     * @param isOpen whether a full copy that ends it is still wanted
      */
     public record Finding(
             Kind kind, long foundMillis, Optional<GroupId> group, String detail, boolean isOpen) {
@@ -284,8 +282,8 @@ public record ArchiveStatus(
     /**
      * The check that reads every object of the manifest.
      *
-     * @param checkedMillis when the last whole check began, or zero if none has ended
-     * @param servedRequest the last demand for a check after which a whole one has run, or zero
+     * @param checkedMillis when the last complete check began, or zero if none has ended
+     * @param servedRequest the last request for a check after which a complete one has run, or zero
      */
     public record Check(long checkedMillis, long servedRequest) {
         public static final Check NONE = new Check(0, 0);

@@ -15,7 +15,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The record of a backup. Its items are those of one moment in the archive, which a pin keeps.
+ * The record of a backup. Its items are those of one point in time in the archive, which a pin
+ * keeps.
  *
  * @param id the last part of its ARN. Identifiers sort by the time of creation
  * @param table as it was at the call, without partitions and tags
@@ -33,7 +34,7 @@ public record Backup(
     /** As long as DynamoDB keeps the backup of a deleted table. */
     private static final long SYSTEM_KEPT_MILLIS = TimeUnit.DAYS.toMillis(35);
 
-    /** Who has made it, with the names of the API. */
+    /** The API's BackupType. */
     public enum Type {
         @Tag(0)
         USER,
@@ -41,7 +42,7 @@ public record Backup(
         SYSTEM
     }
 
-    /** How far it has come. */
+    /** The stage of a backup's life cycle. */
     public sealed interface State {}
 
     /**
@@ -52,24 +53,24 @@ public record Backup(
     @Tag(1)
     public record Creating(Optional<RestorePoint> restorePoint) implements State {}
 
-    /** The archive has the table at the moment, and this record. */
+    /** The archive has the table at the restore point, and also this record. */
     @Tag(2)
     public record Available(RestorePoint restorePoint) implements State {}
 
-    /** It will never be available. The record stays for a while, to tell the reason. */
+    /** It will never be available. The record stays for a while, to report the reason. */
     @Tag(3)
     public record Failed(String reason) implements State {}
 
     /**
-     * The archive did not give all its items at the last check. It keeps its pin, and is available
-     * again once they read well.
+     * The archive could not supply all its items at the last check. It keeps its pin, and is
+     * available again once they are readable.
      *
-     * @param restorePoint empty if the archive has no moment of a deleted table
+     * @param restorePoint empty if the archive has no point in time of a deleted table
      */
     @Tag(value = 4, since = FeatureLevel.LOSSES)
     public record Lost(Optional<RestorePoint> restorePoint, String cause) implements State {}
 
-    /** An operator has accepted its loss. The record stays for a while, to tell its owner. */
+    /** An operator has accepted its loss. The record stays for a while, to inform its owner. */
     @Tag(value = 5, since = FeatureLevel.LOSSES)
     public record LossAccepted(String cause, @Signed long sinceMillis) implements State {}
 
@@ -144,7 +145,7 @@ public record Backup(
                 .orElse(createdMillis);
     }
 
-    /** Returns what a short backup lacks, for people. */
+    /** Describes for operators which writes a short backup may lack. */
     public Optional<String> shortfall() {
         return isShort()
                 ? Optional.of(

@@ -6,7 +6,7 @@ import dev.stator.model.table.OldEpoch;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@code stator admin restore-cluster} and auto-admin tell each other. */
+/** The messages between {@code stator admin restore-cluster} and auto-admin. */
 public final class ClusterRestore {
     /** The most entries of one page. */
     public static final int PAGE_ENTRIES_MAX = 500;
@@ -17,14 +17,15 @@ public final class ClusterRestore {
     private ClusterRestore() {}
 
     /**
-     * Says which archive is read, and what is wanted of it.
+     * Selects an archive, and what to restore from it.
      *
-     * @param invocation a random number of each command; another one has the archive read anew
-     * @param cluster empty for the only other cluster of the place
+     * @param invocation a random number of each command; a new one causes the archive to be read
+     *     again
+     * @param cluster empty for the only other cluster at the location
      * @param epoch empty for the one that was written last
-     * @param atMillis empty for the latest moment that is whole
-     * @param tables each a name or ACCOUNT/NAME; none for all tables
-     * @param checks whether every object is read before the plan is made
+     * @param atMillis empty for the latest intact point in time
+     * @param tables each a name or ACCOUNT/NAME; empty for all tables
+     * @param checks whether every object is read before the plan is built
      */
     public record Query(
             @Signed long invocation,
@@ -43,7 +44,7 @@ public final class ClusterRestore {
     /** An answer to a query. */
     public sealed interface Answer {}
 
-    /** The plan is not made yet. */
+    /** The plan is not ready yet. */
     @Tag(0)
     public record Reading(String progress) implements Answer {}
 
@@ -62,7 +63,7 @@ public final class ClusterRestore {
     /**
      * What a plan says about the whole archive.
      *
-     * @param atMillis the moment that is restored
+     * @param atMillis the point in time that is restored
      * @param writtenMillis when the old cluster published its last manifest
      * @param damage what is wrong with the archive, in sentences
      * @param notes what else an operator should know
@@ -85,7 +86,8 @@ public final class ClusterRestore {
      *
      * @param key names the entry in a request that begins it
      * @param backupName empty for a table
-     * @param latestMillis a table's latest moment in the archive, or a backup's moment; 0 for none
+     * @param latestMillis a table's latest point in time in the archive, or a backup's point in
+     *     time; 0 for none
      * @param detail the reason for the state, if it needs one
      */
     public record Entry(
@@ -107,10 +109,10 @@ public final class ClusterRestore {
         /** It can be restored, and has not begun. */
         @Tag(0)
         READY,
-        /** The table was not open to clients at the moment. */
+        /** The table was not open to clients at the restored time. */
         @Tag(1)
         LEFT_OUT,
-        /** The archive cannot give it. */
+        /** The archive cannot restore it. */
         @Tag(2)
         LOST,
         /** The new cluster has another table of that name. */

@@ -12,19 +12,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What backups and spools need to know of a published manifest. It stays on the archivist's node.
+ * Summarizes a published manifest for backups and spools. It stays on the archiver's node.
  *
- * @param intactPins the pins at which the manifest gives all keys of their tables
- * @param progress gives null for a table that the manifest lacks
- * @param oversized the archived tables that do not fit into the archive's bound of size
- * @param isFull whether pins keep the archive above the size that its bound allows
- * @param losses the moments that damage takes from windows, unless the operator has accepted that
- * @param lostPins the causes for the pins that damage keeps from being whole
- * @param retentionMicros the time by which things expire, unless the wall clock is below it. No
- *     jump of the wall clock advances it
- * @param clockGaps the moments that are refused because of wrong clocks
- * @param compactedLsns by group, the LSN up to which the archivist takes no more copies of entries,
- *     or {@link ArchiveOrders.CompactedLsn#HOLE}. It may be that of a later manifest
+ * @param intactPins the pins at which all keys of their tables can be restored
+ * @param progress returns null for a table that the manifest lacks
+ * @param oversized the tables that are abandoned because they exceed the archive's size limit
+ * @param isFull whether pins keep the archive above its size limit
+ * @param losses the damaged parts of recovery windows that no operator has accepted
+ * @param lostPins the cause for each damaged pin
+ * @param retentionMicros the time that governs expiry, unless the wall clock is below it. A jump of
+ *     the wall clock does not advance it
+ * @param clockGaps the times that cannot be restored because of wrong clocks
+ * @param compactedLsns by group, the LSN up to which the archiver needs no more copies of entries,
+ *     or {@link ArchiveOrders.CompactedLsn#HOLE}. It may come from a later manifest
  * @param writesDigest changes with the highest timestamp of any table but the system group's
  * @param backupsChecked the last {@link ArchiveAssignment.NewBackups#request} whose check has
  *     ended, and whose findings are in the manifest
@@ -52,13 +52,14 @@ public record RestorableSpans(
     public static final String WRONG_CLOCK =
             "a wall clock was wrong, so the archive cannot tell which writes were made by then";
 
-    /** Moments of a table that cannot be restored, both ends included. */
+    /** Points in time of a table that cannot be restored, both ends included. */
     public record Loss(TableId table, long fromMicros, long toMicros, String cause) {}
 
     /**
      * How far the archive has a table, by a measure that needs no clock.
      *
-     * @param uploadRequest the archive has every write that was acknowledged before this demand
+     * @param uploadRequest the archive has every write that was acknowledged before this upload
+     *     request
      * @param highestMicros no write that the archive has is stamped later
      */
     public record TableProgress(long uploadRequest, long highestMicros) {}

@@ -1,5 +1,5 @@
 /**
- * What auto-admin, the spools and the archiver tell each other about the archive and its backups.
+ * The messages about the archive and its backups between auto-admin, the spools and the archiver.
  */
 @NullMarked
 package dev.stator.protocol.archive;

@@ -11,11 +11,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The histories of all nodes, merged. Counts are added up. The service was silent while at least
- * one router had an outage and no router can have answered.
+ * Merges the histories of all nodes, and adds up their counts. The service had a total outage while
+ * at least one router had an outage and no router can have answered.
  *
- * <p>The counts of a node that does not answer are missing. It is silent since the others last
- * heard it. Before that it is taken to have served whenever one of the answering nodes ran.
+ * <p>The counts of a node that does not answer are missing. Its outage begins at its last contact
+ * with the others. Before that, it is assumed to have served whenever one of the answering nodes
+ * ran.
  */
 public final class AvailabilityReport {
     /** The part of the requests, and of the time, that is to be served. */
@@ -71,7 +72,7 @@ public final class AvailabilityReport {
     private final SubjectCounts subjects;
     private final List<Node> nodes = new ArrayList<>();
 
-    /** What each answering node has said about those that it does not hear. */
+    /** For each answering node, the nodes that it cannot reach, and since when. */
     private final List<Map<String, Long>> unreachableReports = new ArrayList<>();
 
     private final Map<String, List<OutageShares>> zones = new TreeMap<>();
@@ -125,7 +126,7 @@ public final class AvailabilityReport {
                 new Node(name, isRouter, answer, new RequestCounts(), withinQuery(outage), false));
     }
 
-    /** The node that was added last stores replicas in this zone. */
+    /** Records that the node that was added last stores replicas in this zone. */
     public void storesIn(String zone) {
         OutageShares shares = nodes.getLast().shares();
         if (nodes.getLast().answer() != QueryOutcome.ANSWERED) {
@@ -188,7 +189,9 @@ public final class AvailabilityReport {
                 .reduce(partialOutages(), TimeRanges::and);
     }
 
-    /** Returns what counts against the objective: silence, and partitions without a leader. */
+    /**
+     * Returns what counts against the objective: total outages, and partitions without a leader.
+     */
     public OutageShares outage() {
         OutageShares outage = OutageShares.ofZones(zones.values());
         outage.set(asked.toMillis(), Long.MAX_VALUE, 0);

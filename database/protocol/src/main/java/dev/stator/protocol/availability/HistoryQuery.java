@@ -1,13 +1,14 @@
 package dev.stator.protocol.availability;
 
 /**
- * A question about the history of a node. Times are seconds since 1970.
+ * A query for the history of a node. Times are seconds since 1970.
  *
  * @param toSecond the first second that is not asked for
- * @param kind whose counts make the points
+ * @param kind the kind of subject whose counts form the data points
  * @param account selects subjects; empty for all
  * @param name selects subjects; empty for all
- * @param listsSubjects whether the totals of each subject are wanted; of the service, of its tables
+ * @param listsSubjects whether the totals of each subject are wanted; for the service, those of its
+ *     tables
  */
 public record HistoryQuery(
         long fromSecond,

@@ -23,7 +23,7 @@ public final class NodeHistory {
     private final SubjectCounts subjects;
     private final List<Outage> outages = new ArrayList<>();
 
-    /** Since when the node has not heard each other node that it does not hear, by name. */
+    /** The time since which each unreachable node has been so, by name. */
     private final SortedMap<String, Long> unreachableSinceMillis = new TreeMap<>();
 
     private final RequestCounts unselected = new RequestCounts();

@@ -32,7 +32,7 @@ public record Outage(long fromMillis, long toMillis, Cause cause, int millionths
         DIED,
         /** The process existed, and a thread that serves clients did not run. */
         FROZEN,
-        /** The node does not answer now, and the others have not heard it since the beginning. */
+        /** The node does not answer now, and has been unreachable since the outage began. */
         UNHEARD,
         /** A version that keeps no history may have served clients. */
         UNMEASURED,
@@ -57,7 +57,10 @@ public record Outage(long fromMillis, long toMillis, Cause cause, int millionths
         return new Outage(otherFromMillis, otherToMillis, cause, millionths);
     }
 
-    /** Returns what all records of one silence share: it is recorded again while it lasts. */
+    /**
+     * Returns the key that all records of one outage share. An outage is recorded repeatedly while
+     * it lasts.
+     */
     public Outage beginning() {
         return between(fromMillis, fromMillis);
     }
@@ -76,7 +79,7 @@ public record Outage(long fromMillis, long toMillis, Cause cause, int millionths
         long toMillis = reader.readVarint();
         int cause = reader.readByte();
         if (cause < 0 || cause >= CAUSES.size()) {
-            throw new MalformedEncodingException("unknown cause of a silence: " + cause);
+            throw new MalformedEncodingException("unknown cause of an outage: " + cause);
         }
         int millionths =
                 CAUSES.get(cause) == Cause.LEADERLESS ? reader.readVarint32() : ALL_PARTITIONS;

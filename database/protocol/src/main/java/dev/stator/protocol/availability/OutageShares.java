@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /** The share of the partitions that cannot be served, from 0 to 1, over time. */
 public final class OutageShares {
-    /** Merging looks at no more than one moment in such a time. */
+    /** Merging samples the shares at most once in this time. */
     private static final long GRID_MILLIS = 100;
 
     private final NavigableMap<Long, Double> fromMillis =
@@ -55,7 +55,7 @@ public final class OutageShares {
         fromMillis.put(from, share);
     }
 
-    /** Returns the time between two moments, weighted by the share. */
+    /** Returns the length of an interval, weighted by the share. */
     public long millisWithin(long from, long to) {
         double sum = 0;
         long since = from;

@@ -1,6 +1,6 @@
 package dev.stator.protocol.availability;
 
-/** What came of asking a node for its history or its alarms. */
+/** The outcome of asking a node for its history or its alarms. */
 public enum QueryOutcome {
     ANSWERED,
     /** The node is down, cut off or too slow. */

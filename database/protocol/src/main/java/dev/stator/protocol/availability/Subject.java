@@ -4,10 +4,10 @@ import dev.stator.generator.Tag;
 import java.util.Comparator;
 
 /**
- * What requests are counted for.
+ * The service, table, canary or application for which requests are counted.
  *
- * @param account of a table or an application; of a canary, its zone or name
- * @param name of a table or an application; of a canary, the node or endpoint that it talks to
+ * @param account the owning account; for a canary, its zone or name
+ * @param name the table's or application's name; for a canary, the node or endpoint that it calls
  */
 public record Subject(Kind kind, String account, String name) implements Comparable<Subject> {
     public static final Subject SERVICE = new Subject(Kind.SERVICE, "", "");
@@ -40,7 +40,7 @@ public record Subject(Kind kind, String account, String name) implements Compara
         }
     }
 
-    /** Cuts long names, and replaces control characters: clients choose names. */
+    /** Shortens long names and replaces control characters, because clients choose the names. */
     public Subject {
         account = plain(account);
         name = plain(name);

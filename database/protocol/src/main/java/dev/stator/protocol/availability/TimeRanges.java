@@ -5,11 +5,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A set of moments, as sorted ranges that neither touch nor overlap. */
+/** A set of points in time, as sorted ranges that neither touch nor overlap. */
 public record TimeRanges(List<Range> ranges) {
     static final TimeRanges NONE = new TimeRanges(List.of());
 
-    /** The moments from one time up to another, which is not among them. */
+    /** An interval that includes its start and excludes its end. */
     public record Range(long fromMillis, long toMillis) {}
 
     static TimeRanges of(Stream<Range> any) {

@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part in the canaries. It tells them of its presence, runs its zone's canary if that is
- * its turn, and withdraws while the voters of a majority of the zones object to it.
+ * Takes a node out of service if the canaries fail through it. Each node sends its status to the
+ * canaries, may run its zone's canary, and withdraws while a majority of the zones vote for that.
  *
- * <p>At most one zone has withdrawn nodes at any time. Two majorities share a voter, and a {@link
- * Voter} objects to one zone at a time. An objection is a lease that counts from when the node sent
- * the presence that it answers, so a late message cannot extend it. Nothing is stored, and no
- * quorum of replicas is needed.
+ * <p>At most one zone has withdrawn nodes at any time: two majorities share a {@link Voter}, which
+ * votes against one zone at a time. A vote is a lease that starts when the node sent the status
+ * that it answers, so a late message cannot extend it. Nothing is stored, and no quorum of replicas
+ * is needed.
  */
 public final class CanaryRole {
     private final NodeId self;
@@ -36,7 +36,7 @@ public final class CanaryRole {
     private final long startNanos;
     private final Map<NodeId, MonitoredNode> monitored = new TreeMap<>();
 
-    /** The latest objection of each voter to this node. */
+    /** Each voter's latest vote against this node. */
     private final Map<NodeId, WithdrawalVote> votes = new TreeMap<>();
 
     private Zones zones = new Zones(List.of());
@@ -46,9 +46,10 @@ public final class CanaryRole {
     private long statusDueNanos;
 
     /**
-     * An endpoint that this node's canary talks through.
+     * An endpoint that this node's canary probes.
      *
-     * @param isReachable whether the node was heard lately, so that the entrance is still its own
+     * @param isReachable whether the node has sent its status recently, so that the endpoint is
+     *     still its own
      * @param hasPassed whether a probe has ever passed there; only then do failures count
      * @param failure the problem, while the node fails
      */
@@ -60,7 +61,7 @@ public final class CanaryRole {
             Optional<String> failure) {}
 
     /**
-     * @param incarnation differs between the runs of the node's process
+     * @param incarnation differs between the node's incarnations
      */
     public CanaryRole(
             NodeId self,
@@ -95,7 +96,7 @@ public final class CanaryRole {
         isReachableByOthers = byOthers;
     }
 
-    /** Tells the canaries at once that the node stops, so that they count no failures. */
+    /** Notifies the canaries at once that the node stops, so that they count no failures. */
     public void close(long nowNanos) {
         endpoint = Optional.empty();
         sendStatus(nowNanos);

@@ -2,7 +2,7 @@ package dev.stator.protocol.canary;
 
 import java.util.concurrent.TimeUnit;
 
-/** The times of canaries. All follow from how often a node tells of its presence. */
+/** The timeouts of canaries. All derive from the interval at which a node sends its status. */
 public record CanaryTiming(long statusNanos) {
     public static final CanaryTiming DEFAULT = new CanaryTiming(TimeUnit.SECONDS.toNanos(2));
 
@@ -14,22 +14,22 @@ public record CanaryTiming(long statusNanos) {
         return statusNanos * 5 / 2 * Math.ceilDiv(Math.max(1, nodes), NODES_PER_STEP);
     }
 
-    /** A probe says nothing once it is older. */
+    /** Returns the age from which a probe is ignored. */
     long freshNanos(int nodes) {
         return 6 * probeNanos(nodes);
     }
 
-    /** A node counts as heard for this long after a presence. */
+    /** A node counts as reachable for this long after its status. */
     long reachableNanos() {
         return statusNanos * 7 / 2;
     }
 
-    /** An objection holds for this long after the presence that it answers was sent. */
+    /** A vote is valid for this long after the status that it answers was sent. */
     long voteNanos() {
         return 5 * statusNanos;
     }
 
-    /** A voter objects to no other zone for this long. The excess covers the drift of clocks. */
+    /** A voter votes against no other zone for this long. The excess covers the drift of clocks. */
     long holdNanos() {
         return voteNanos() * 3 / 2;
     }

@@ -7,11 +7,11 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * What a canary knows of one node. The node begins to fail with three failed probes in a row, and
- * ends with three passed ones.
+ * A canary's view of one node. The node is failing after three failed probes in a row, until three
+ * pass in a row.
  *
- * <p>Probes count anew when the node returns from a restart or a silence. Leases have dealt with
- * its absence, and it must not withdraw for that afterwards.
+ * <p>The count restarts when the node returns from a restart or an outage. Leases have handled that
+ * downtime, and the node must not withdraw for it afterwards.
  */
 final class MonitoredNode {
     static final int PROBES_IN_A_ROW = 3;

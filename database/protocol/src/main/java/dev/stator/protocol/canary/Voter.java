@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether a zone's canary objects to a node. It does if all of this holds:
+ * Decides whether a zone's canary votes for a node's withdrawal. It does if all of this holds:
  *
  * <ul>
  *   <li>The node has passed before, and fails now.
- *   <li>Every node of the other zones is heard, and each of their routers has passed meanwhile.
- *   <li>No objection of this voter to another zone can still hold. A new voter assumes one.
+ *   <li>Every node of the other zones is reachable, and each of their routers has passed meanwhile.
+ *   <li>No vote of this voter against another zone can still be valid. A new voter assumes one.
  * </ul>
  */
 final class Voter {
     private final CanaryTiming timing;
 
-    /** The zone of the last objection; empty if a predecessor may have made it. */
+    /** The zone of the last vote; empty if a previous voter may have cast it. */
     private Optional<String> heldZone = Optional.empty();
 
     private long heldSinceNanos;
@@ -28,7 +28,7 @@ final class Voter {
         heldSinceNanos = nowNanos;
     }
 
-    /** Returns the problem if the voter objects. The objection counts as sent. */
+    /** Returns the node's problem if the voter votes against it. The vote then counts as sent. */
     Optional<String> vote(
             ClusterNode node, Zones zones, Map<NodeId, MonitoredNode> monitored, long nowNanos) {
         MonitoredNode suspect = monitored.get(node.node());

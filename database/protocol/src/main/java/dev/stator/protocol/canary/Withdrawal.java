@@ -1,10 +1,10 @@
 package dev.stator.protocol.canary;
 
 /**
- * A node hands its leaderships over and says that it is not ready.
+ * A period in which a node transfers its leaderships and reports that it is not ready.
  *
- * @param untilNanos when it ends, unless further objections come
- * @param reason names the zones that object, and what their canaries saw
+ * @param untilNanos when it ends, unless further votes arrive
+ * @param reason names the zones that voted for it, and what their canaries saw
  */
 public record Withdrawal(long untilNanos, String reason) {
     public boolean holdsAt(long nowNanos) {

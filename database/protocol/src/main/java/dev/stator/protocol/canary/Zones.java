@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The nodes by zone, in the order of the cluster's list. The first node of a zone runs its canary
- * and is its voter. The second runs the canary while the first is silent, and never votes.
+ * and is its voter. The second runs the canary while the first is unreachable, and never votes.
  */
 final class Zones {
     private static final int CANDIDATES = 2;

@@ -15,18 +15,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * What one call to a partition costs. ConsumedCapacity, the buckets of routers and partitions, and
- * the metrics all take their units from here.
+ * The capacity that one call to a partition consumes. ConsumedCapacity, the buckets of routers and
+ * partitions, and the metrics all take their units from here.
  *
- * @param units what the partition that answered has done: for its table and the local indexes, or
- *     for its global index
+ * @param units the units of the answering partition: for its table and the local indexes, or for
+ *     its global index
  * @param indexes the write units of each index that changes; those of local ones are part of {@code
  *     units}
  */
 public record ConsumedUnits(Access access, double units, List<IndexUnits> indexes) {
     public static final ConsumedUnits FREE = new ConsumedUnits(Access.READ, 0, List.of());
 
-    /** The charges of small items, by half units, so that their calls allocate none. */
+    /**
+     * Shared instances for small items, indexed by half units, so that their calls allocate none.
+     */
     private static final List<ConsumedUnits> SMALL_READS = small(Access.READ);
 
     private static final List<ConsumedUnits> SMALL_WRITES = small(Access.WRITE);
@@ -44,7 +46,10 @@ public record ConsumedUnits(Access access, double units, List<IndexUnits> indexe
                 : new ConsumedUnits(access, units, List.of());
     }
 
-    /** Returns the charge for an answer. Calls that clients do not pay for are {@link #FREE}. */
+    /**
+     * Returns the capacity consumed by an answer. Calls that clients do not pay for are {@link
+     * #FREE}.
+     */
     public static ConsumedUnits of(PartitionRequest<?> request, PartitionResponse response) {
         return switch (request) {
             case PartitionRequest.Get get when response instanceof PartitionResponse.Got got ->
@@ -70,7 +75,7 @@ public record ConsumedUnits(Access access, double units, List<IndexUnits> indexe
         };
     }
 
-    /** Returns the least that a request costs if it is served, as far as it tells by itself. */
+    /** Returns the minimum cost of a served request, judged from the request alone. */
     public static ConsumedUnits least(PartitionRequest<?> request) {
         return switch (request) {
             case PartitionRequest.Get get -> ofRead(0, ReadKind.of(get.consistent()));
@@ -112,12 +117,12 @@ public record ConsumedUnits(Access access, double units, List<IndexUnits> indexe
         return read(CapacityUnits.read(sizeBytes, kind));
     }
 
-    /** Returns the charge for reading so many blocks of 4 KiB. */
+    /** Returns the cost of reading this many blocks of 4 KiB. */
     public static ConsumedUnits ofBlocks(long blocks, ReadKind kind) {
         return read(blocks * kind.unitsPerBlock());
     }
 
-    /** Returns the charge for one write of a transaction that was done before. */
+    /** Returns the cost of one write in the retry of a completed transaction. */
     public static ConsumedUnits ofRetry(int beforeBytes, int afterBytes) {
         return ofRead(Math.max(beforeBytes, afterBytes), ReadKind.TRANSACTIONAL);
     }

@@ -10,7 +10,7 @@ import dev.stator.protocol.items.PartitionResponse;
  * What a page of a Query or Scan costs so far. A page may take several calls, one for each
  * partition. The response reports the sum, and the router's bucket pays the increase of each call.
  *
- * @param isByPartition whether each partition that was looked into is rounded up by itself
+ * @param isByPartition whether each partition that was read is rounded up by itself
  * @param isFreeIfEmpty whether a page without items costs nothing, rather than one block
  * @param blocks of 4 KiB, partition by partition
  * @param fetchedBlocks of the table's items that were read for the entries of a local index
@@ -23,9 +23,9 @@ public record PageUnits(
         long blocks,
         long fetchedBlocks) {
     /**
-     * Returns the charge before the first call. The service charges each partition by itself. There
-     * a provisioned table begins with one partition, and here with several, which must not cost
-     * more.
+     * Returns the state before the first call. DynamoDB rounds up each partition separately. But
+     * its provisioned tables begin with one partition and Stator's with several, which must not
+     * cost more.
      */
     public static PageUnits begin(TableDescriptor table, boolean consistent) {
         boolean isOnDemand = table.settings().billing().mode() == BillingMode.PAY_PER_REQUEST;
@@ -53,12 +53,12 @@ public record PageUnits(
                 after.chargedBlocks() - chargedBlocks() + page.fetched().units(), kind);
     }
 
-    /** Returns the charge for the table or the index that is read. */
+    /** Returns the capacity consumed in the table or the index that is read. */
     public ConsumedUnits ofRange() {
         return ConsumedUnits.ofBlocks(chargedBlocks(), kind);
     }
 
-    /** Returns the charge for the items that a local index has fetched from its table. */
+    /** Returns the capacity consumed by the items that a local index has fetched from its table. */
     public ConsumedUnits ofFetches() {
         return ConsumedUnits.ofBlocks(fetchedBlocks, kind);
     }

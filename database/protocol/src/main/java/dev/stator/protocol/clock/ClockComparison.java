@@ -11,21 +11,21 @@ import java.util.function.ToLongFunction;
  * Compares a node's wall clock with those of the others. Each node sends its reading to each other
  * one, which answers how far that was ahead of its own clock.
  *
- * <p>A reading that is held up on its way looks late. So another node's reading proves only a lower
- * bound for its clock, and its answer only an upper bound. No delay makes a right clock wrong. Each
- * proof also limits the earlier ones of the other kind, so a jump counts with the next message.
+ * <p>A reading that is delayed looks late. So another node's reading proves only a lower bound for
+ * its clock, and its answer only an upper bound. No delay makes a right clock wrong. Each bound
+ * also limits the earlier ones of the other kind, so a jump counts with the next message.
  */
 public final class ClockComparison {
     public static final long SEND_EVERY_MILLIS = 2_000;
 
-    /** Of so many readings, and of so many answers, the one counts that was held up least. */
+    /** The least delayed of this many readings counts, and likewise for answers. */
     private static final int SAMPLES = 5;
 
     private static final long EXPIRY_MILLIS = 15_000;
 
     private final Map<NodeId, Peer> peers = new TreeMap<>();
 
-    /** This node's wall clock less its monotonic clock, at the last reading for each node. */
+    /** This node's wall clock minus its monotonic clock, at the last reading for each node. */
     private final Map<NodeId, Long> sentOffsets = new TreeMap<>();
 
     /** The last lower bounds of some value. */
@@ -59,7 +59,8 @@ public final class ClockComparison {
         }
 
         long negatedHighest() {
-            boolean neverAnswers = below.count == 0 && above.count >= SAMPLES; // An early release.
+            // Early releases send no answers.
+            boolean neverAnswers = below.count == 0 && above.count >= SAMPLES;
             return neverAnswers ? -above.best() : below.best();
         }
     }
@@ -80,7 +81,7 @@ public final class ClockComparison {
         peer.below.limitTo(monotonicMillis - itsMillis);
     }
 
-    /** Takes how far the last reading of this node was ahead of another's clock. */
+    /** Handles a node's answer: how far this node's last reading was ahead of its clock. */
     public void onAnswer(NodeId from, long aheadMillis, long monotonicMillis) {
         Long sent = sentOffsets.get(from);
         if (sent != null) {
@@ -97,7 +98,7 @@ public final class ClockComparison {
         return peer;
     }
 
-    /** Returns what holds after the last message. */
+    /** Returns the bounds that the messages so far prove for a majority of the clocks. */
     public ClockMajority majority(long wallMillis, long monotonicMillis) {
         int clocks = peers.size() + 1;
         Bounds most = boundsOf(clocks / 2 + 1);

@@ -8,9 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The uncertain interval of one shard, which its leaders add to their entries and marks. It covers
- * a recent jump of the wall clock against the monotonic clock, and a present difference from half
- * of all clocks. The shard cannot know which clock is right, so the interval suits either.
+ * Computes the interval in which a shard's timestamps may be wrong. Its leaders add the interval to
+ * their entries and watermarks, so that the archive refuses restores to it. It covers a recent jump
+ * of the wall clock against the monotonic clock, and a present difference from half of all clocks.
+ * The shard cannot know which clock is right, so the interval suits either.
  *
  * <p>A jump is a difference between two readings by leaders. So a clock that goes wrong and is
  * corrected between two readings leaves no interval. A first jump counts as of its reading, since
@@ -18,7 +19,10 @@ import java.util.function.LongSupplier;
  * counts as of the last step that {@link #onTick} has seen.
  */
 public final class ClockJumps {
-    /** Several marks tell of a jump, since no other node has a copy of a mark. */
+    /**
+     * A jump is repeated in the watermarks for this long, because a single watermark has no copy on
+     * another node.
+     */
     private static final long MEMORY_MICROS = TimeUnit.MINUTES.toMicros(5);
 
     /** A reading of both clocks that takes longer was interrupted. */
@@ -56,7 +60,10 @@ public final class ClockJumps {
         this.disputedMicros = disputedMicros;
     }
 
-    /** Returns the interval for what is made at this reading of the wall clock. */
+    /**
+     * Returns the interval for an entry or watermark that is created at this reading of the wall
+     * clock.
+     */
     public UncertainInterval uncertaintyAt(long nowMicros) {
         for (int i = 0; i < READINGS_MAX && nowMicros != lastMicros; i++) {
             long monotonic = monotonicMicros.getAsLong();
@@ -71,8 +78,8 @@ public final class ClockJumps {
     }
 
     /**
-     * To be called with each tick. Otherwise a correction would count as of the next leadership,
-     * and take the times until then, which may have been offered for restores.
+     * Observes the clocks; call it on each tick. Otherwise a correction would be dated to the
+     * shard's next leadership, and would invalidate times that may have been offered for restores.
      */
     public void onTick() {
         long wall = wallMicros.getAsLong();
@@ -110,7 +117,7 @@ public final class ClockJumps {
 
     private UncertainInterval afterJump(long expected, long wall, long agoMicros) {
         if (expected - wall > TimeRecord.SET_BACK_MICROS_MAX) {
-            return ofJumps.below(wall); // The archive sees so long a jump by itself.
+            return ofJumps.below(wall); // The archive detects such a long jump itself.
         }
         return wall > expected
                 ? ofJumps.and(UncertainInterval.between(expected - agoMicros, wall - agoMicros))

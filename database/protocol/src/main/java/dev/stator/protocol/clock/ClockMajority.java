@@ -5,8 +5,8 @@ import dev.stator.protocol.format.TimeRecord;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a {@link ClockComparison} has proved of the other nodes' wall clocks. It is held against
- * this node's monotonic clock, so a jump of this node's wall clock changes nothing in it.
+ * What a {@link ClockComparison} has proved of the other nodes' wall clocks. It is relative to this
+ * node's monotonic clock, so a jump of this node's wall clock changes nothing in it.
  *
  * @param most more than half of all clocks, this node's included, are no lower than its first
  *     bound, and as many no higher than its second
@@ -20,10 +20,13 @@ public record ClockMajority(Bounds most, Bounds half, long untilMillis, long off
     private static final long TOLERANCE_MILLIS =
             TimeUnit.MICROSECONDS.toMillis(TimeRecord.TOLERANCE_MICROS);
 
-    /** A drifting clock is left before that is a jump, so it leaves no uncertain time. */
+    /**
+     * A node stops using its drifting clock at this offset. The switch is then too small to count
+     * as a jump, and leaves no uncertain interval.
+     */
     private static final long OWN_OFF_MILLIS_MAX = TOLERANCE_MILLIS / 2;
 
-    /** Of wall clocks less the monotonic clock. */
+    /** Bounds on other nodes' wall clocks, as offsets from this node's monotonic clock. */
     record Bounds(long lowestMillis, long highestMillis) {
         static final Bounds NONE = new Bounds(Long.MIN_VALUE, Long.MAX_VALUE);
 
@@ -43,7 +46,10 @@ public record ClockMajority(Bounds most, Bounds half, long untilMillis, long off
         return Math.abs(off) > OWN_OFF_MILLIS_MAX ? wallMillis - off : wallMillis;
     }
 
-    /** Returns the time of a leader's entries and marks. All leaders of a cluster have one rule. */
+    /**
+     * Returns the time of a leader's entries and watermarks. All leaders of a cluster use the same
+     * rule.
+     */
     public long leaderMillis(long wallMillis, long monotonicMillis, int featureLevel) {
         return featureLevel >= FeatureLevel.AGREED_TIME
                 ? agreedMillis(wallMillis, monotonicMillis)

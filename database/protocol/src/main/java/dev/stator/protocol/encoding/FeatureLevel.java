@@ -14,16 +14,16 @@ import dev.stator.model.error.ApiError;
  * 4   nodes that join and leave, log replicas, nodes with some roles only, shards that end while
  *     their stream goes on
  * 5   snapshots as files of the store, racks, placement by space and load
- * 6   splits, partitions as items of their own, tables told to MemDS in pieces
+ * 6   splits, partitions as items of their own, tables sent to MemDS in chunks
  * 7   an rpc port that answers nodes only, ranges of groups that have ended, splits that leaders
  *     announce
  * 8   change records that are read from the log, repairs of indexes
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
  *     repairs of damaged replicas in place, the scrub, the archive
- * 10  damage that the archive remembers, second copies of its manifests, dated entries
+ * 10  damage that the archive remembers, second copies of its manifests, time records
  * 11  queues as failure destinations, retries of triggers that move between routers, the ends of
- *     change logs and of deleted tables' streams, the check of the archive's place, layers that
- *     were read back, protected tables, relays
+ *     change logs and of deleted tables' streams, the check of the archive's location, sorted
+ *     runs that were read back, protected tables, relays
  * </pre>
  *
  * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
@@ -48,7 +48,7 @@ public final class FeatureLevel {
     public static final int PLACEMENT = 5;
     public static final int SPLITS = 6;
 
-    /** A busy sender of a snapshot has the receiver slow down all of them. */
+    /** A busy sender of a snapshot makes the receiver slow down all its snapshots. */
     public static final int SHARED_PACING = 6;
 
     /** No item and no message to or from MemDS holds all partitions of a table. */
@@ -57,16 +57,18 @@ public final class FeatureLevel {
     /** Nodes that form a cluster choose its number of shards. */
     public static final int SHARDS_CHOSEN = 7;
 
-    /** All nodes name their authority when they connect, so a node answers nobody who does not. */
+    /**
+     * All nodes name their authority when they connect, so a node ignores connections that do not.
+     */
     public static final int NODES_ONLY_PORT = 7;
 
-    /** Nodes are told which groups have ended, and their WALs forget these. */
+    /** Nodes learn which groups have ended, and their WALs forget these. */
     public static final int GROUPS_END = 7;
 
-    /** Messages of several groups go to another process in one. */
+    /** Replication messages of several groups travel in one batch. */
     public static final int MESSAGE_BATCHES = 8;
 
-    /** Leaders tell MemDS of their splits. */
+    /** Leaders report their splits to MemDS. */
     public static final int SPLITS_ANNOUNCED = 7;
 
     /** Global indexes are fed from the log and its files, and repaired where those have a gap. */
@@ -78,19 +80,21 @@ public final class FeatureLevel {
     /** Streams have tags and resource-based policies. */
     public static final int STREAM_RESOURCES = 9;
 
-    /** Each node tells of its replicas when it is asked, and adds to the cluster's events. */
+    /** Each node reports its replicas when it is asked, and adds to the cluster's events. */
     public static final int HEALTH = 9;
 
-    /** Each process tells others of its history and its alarms. */
+    /** Each process reports its history and its alarms. */
     public static final int MONITOR = 9;
 
-    /** Nodes answer the inquiry of a node that starts, and refuse its second process. */
+    /**
+     * Nodes answer the start check request of a node that starts, and refuse its second process.
+     */
     public static final int START_CHECK = 9;
 
     /** Calls of clients carry their deadline, and nodes refuse them under overload. */
     public static final int DEADLINES = 9;
 
-    /** Nodes tell each other that their disks are full. */
+    /** Nodes notify each other that their disks are full. */
     public static final int FULL_DISKS = 9;
 
     /** A damaged replica fetches the rows that it lacks from other members. */
@@ -111,28 +115,28 @@ public final class FeatureLevel {
     /** Requests can be throttled, and the system group stores the setting for it. */
     public static final int THROTTLING = 9;
 
-    /** Auto-admin tells of the heat of partitions over time. */
+    /** Auto-admin reports the heat of partitions over time. */
     public static final int HEAT_MAP = 9;
 
     /** Replicas fetch the stream records that they lack from other nodes. */
     public static final int STREAM_REPAIRS = 10;
 
-    /** Canaries have a table, and nodes tell them where they listen. */
+    /** Canaries have a table, and nodes send them their endpoints. */
     public static final int CANARIES = 9;
 
     /** The orders of a spool name only the newest tables, and the archive is listed in pages. */
     public static final int LARGE_ARCHIVES = 10;
 
-    /** Manifests have version 2. They and the parts of the system group are stored twice. */
+    /** Manifests have version 2. They and the run files of the system group are stored twice. */
     public static final int MANIFESTS_2 = 10;
 
-    /** The record of the archive's epoch names its place, and the epochs before it. */
+    /** The record of the archive's epoch names its location, and the epochs before it. */
     public static final int EARLIER_EPOCHS = 10;
 
-    /** The archivist probes its store, and has a finding if the store is not fit. */
+    /** The archiver probes its store, and has a finding if the store is not fit. */
     public static final int STORE_PROBE = 10;
 
-    /** Entries and marks tell the archive when they were made, where a clock was wrong. */
+    /** Entries and watermarks carry a time record for the archive, in case a clock was wrong. */
     public static final int TIME_RECORDS = 10;
 
     /** The history of availability has the times without a quorum, and without leaders. */
@@ -161,10 +165,10 @@ public final class FeatureLevel {
     /** Followers hold their copies of entries back from the archive, and upload digests. */
     public static final int HELD_COPIES = 10;
 
-    /** Each process tells its versions, settings and metrics for a bug report. */
+    /** Each process reports its versions, settings and metrics for a bug report. */
     public static final int DIAGNOSTICS = 10;
 
-    /** The items of backups, transfers and jobs state their format version. */
+    /** The items of backups, imports, exports and jobs state their format version. */
     public static final int FORMAT_VERSIONS = 10;
 
     /** Routers forward operators' calls to auto-admin as they are. */
@@ -221,17 +225,19 @@ public final class FeatureLevel {
     /** A leader whose wall clock differs from most others dates its entries by theirs. */
     public static final int AGREED_TIME = 11;
 
-    /** Nodes tell where they archive, and operators can check that no other place is needed. */
+    /**
+     * Nodes report where they archive, and operators can check that no other location is needed.
+     */
     public static final int ARCHIVE_CHECKS = 11;
 
-    /** The name of a layer says that its writer has read it back. */
+    /** The name of a sorted run says that its writer has read it back. */
     public static final int READ_BACK_RUNS = 11;
 
     /** The system group lists the tables of which the archive has a point in time. */
     public static final int PROTECTED_TABLES = 11;
 
     /**
-     * Regions confirm each other's calls and terms, note what their peers have reached, change
+     * Regions confirm each other's calls and terms, note what remote regions have reached, change
      * capacity alone, and keep versions after a removal.
      */
     public static final int FAILBACK = 11;
@@ -239,7 +245,7 @@ public final class FeatureLevel {
     /** A node saves the keys that it has fetched from issuers of web tokens. */
     public static final int ISSUER_KEYS = 11;
 
-    /** Routers tell each other their audit settings. */
+    /** Routers exchange their audit settings. */
     public static final int AUDIT_SETTINGS = 11;
 
     /** The record of a table that is being restored has the tags and the policy of its stream. */
@@ -248,7 +254,7 @@ public final class FeatureLevel {
     /** Nodes probe each other, and send through a third node where their link is broken. */
     public static final int RELAYS = 11;
 
-    /** On a new disk, a first member of a partition has a tombstone until it has a log. */
+    /** On a new disk, an initial member of a partition has a tombstone until it has a log. */
     public static final int REJOINING_MEMBERS = 11;
 
     /** The highest level that this version knows. */

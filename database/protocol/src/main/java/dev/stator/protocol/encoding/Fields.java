@@ -30,8 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What many messages are made of, for hand-written and derived codecs: identities, keys, items,
- * units, and the ways to repeat or leave out.
+ * Encodes the fields that hand-written and derived codecs share: ids, keys, items, units, lists,
+ * maps and optional values.
  */
 public final class Fields {
     public static final int NODE_BYTES = 16;
@@ -57,7 +57,7 @@ public final class Fields {
         return new NodeId(reader.readFixed64(), reader.readFixed64());
     }
 
-    /** It is not stored. */
+    /** Writes nothing, because the lag is not stored. */
     @SuppressWarnings("UnusedVariable")
     public static void writeLag(BinaryWriter writer, ReplicationCall.Lag lag) {}
 
@@ -206,8 +206,8 @@ public final class Fields {
     /**
      * Reads a list.
      *
-     * @param minBytesEach what an element takes at least; bounds what is allocated for a count that
-     *     is a lie
+     * @param minBytesEach the smallest size of an element, which bounds the allocation for a
+     *     corrupt count
      */
     public static <T> List<T> readList(
             BinaryReader reader, int minBytesEach, Function<BinaryReader, T> element) {

@@ -9,12 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells the archive about one group. Records are values: the copies of an entry that
- * different replicas give are equal.
+ * A record that a node uploads to the archive for one group. Different replicas produce equal
+ * records for the same entry.
  *
- * <p>A node gives a group's entries in the order of the log, but it may leave some out (it got a
- * snapshot, or its spool was full), and repeats some after a restart. A new group's log begins at
- * LSN 1, and the log of a split's child at the LSN above the split's.
+ * <p>A node uploads a group's entries in log order. It may skip some, after a snapshot or with a
+ * full spool, and duplicates some after a restart. A new group's log begins at LSN 1, and the log
+ * of a split's child at the LSN above the split's.
  */
 public sealed interface ArchiveRecord {
     GroupId group();
@@ -24,7 +24,10 @@ public sealed interface ArchiveRecord {
 
     long lsn();
 
-    /** Of a mark, from feature level 10 on; of an entry, where its command has one. */
+    /**
+     * Returns the time record. A watermark has one from feature level 10 on, and an entry if its
+     * command has one.
+     */
     default TimeRecord timeRecord() {
         return TimeRecord.NONE;
     }
@@ -59,8 +62,9 @@ public sealed interface ArchiveRecord {
      * closedMicros} has an LSN above this one, in this group or in a later child.
      *
      * @param range what splits have left of the group's range at the LSN
-     * @param uploadRequest the last demand that the node had heard before the mark, or zero. So
-     *     every write that was acknowledged before that demand has an LSN up to this one
+     * @param uploadRequest the last upload request that the node had received before the watermark,
+     *     or zero. So every write that was acknowledged before that request has an LSN up to this
+     *     one
      */
     record Watermark(
             GroupId group,
@@ -71,7 +75,7 @@ public sealed interface ArchiveRecord {
             long uploadRequest,
             TimeRecord timeRecord)
             implements ArchiveRecord {
-        /** The demand of a mark after which no change follows, because the table is deleted. */
+        /** The upload request number in the final watermark of a deleted table. */
         public static final long LAST = Long.MAX_VALUE;
 
         public Watermark(
@@ -86,10 +90,10 @@ public sealed interface ArchiveRecord {
     }
 
     /**
-     * The next items of a base at the LSN, in the order of their keys. A base may be given up after
-     * any page.
+     * The next items of a full copy at the LSN, in key order. A copy may be abandoned after any
+     * page.
      *
-     * @param copyId tells the bases of one node apart
+     * @param copyId distinguishes the full copies of one node
      * @param page counts from 0
      */
     record FullCopyPage(
@@ -106,7 +110,7 @@ public sealed interface ArchiveRecord {
     }
 
     /**
-     * Ends a base, which is whole if all its pages have come.
+     * Ends a full copy, which is complete if all its pages have arrived.
      *
      * @param pages zero for a partition without items
      * @param validFromMicros the highest timestamp of its items and of all deletes up to the LSN
@@ -123,7 +127,7 @@ public sealed interface ArchiveRecord {
 
     /**
      * Stands for a replica's copies of consecutive entries, which it has not uploaded because the
-     * archive has them. The archivist compares it with what it has folded.
+     * archive has them. The archiver compares it with what it has compacted.
      *
      * @param lsn of the last entry
      */

@@ -7,15 +7,15 @@ import dev.stator.replication.LogEntry;
 import java.util.Optional;
 
 /**
- * An entry of the log from which global secondary indexes follow. Below a {@link
- * Command.RecordsInLog} it is a row of the store as well:
+ * A log entry that global secondary indexes must apply. Below a {@link Command.RecordsInLog} it is
+ * a row of the store as well:
  *
  * <pre>
  * recorded-bytes(varint) command        sealed, see SealedRow; CommandCodec, kinds 2 and 6
  * </pre>
  *
  * @param lsn of the entry
- * @param recordedBytes of all change records up to this one, itself included
+ * @param recordedBytes the size of all change records up to this one, itself included
  */
 public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges changes) {
     private static final int HEADER_BYTES = 10;
@@ -33,7 +33,7 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
     }
 
     /**
-     * Empty where no global index follows from the entry.
+     * Returns the entry's change record, or empty if no global index needs it.
      *
      * @param recordedBefore the bytes of all change records below the entry
      */
@@ -46,7 +46,7 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
     private static Optional<ChangeRecord> in(
             long lsn, EncodedCommand command, long recordedBefore) {
         if (CommandCodec.changesItemsOnly(command)) {
-            return Optional.empty(); // As most entries of a table with a sparse index are.
+            return Optional.empty(); // This is the common case with a sparse index.
         }
         return switch (CommandCodec.decode(command)) {
             case Command.RecordedChanges changes ->

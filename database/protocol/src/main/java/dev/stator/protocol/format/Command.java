@@ -18,12 +18,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an entry of a partition's log does. It carries results, not requests: the leader has
- * evaluated everything, and to apply it needs neither a clock nor what was there before.
+ * The effect of an entry of a partition's log. It carries results, not requests. The leader has
+ * evaluated everything, so applying it needs neither a clock nor the previous items.
  */
 public sealed interface Command {
 
-    /** Changes items, in this order, all of them or none. */
+    /** Changes items atomically, in this order. */
     record Changes(List<Change> changes) implements Command {
         public Changes {
             changes = List.copyOf(changes);
@@ -31,11 +31,10 @@ public sealed interface Command {
     }
 
     /**
-     * As {@link Changes}, and the entry is kept as a change record, since global secondary indexes
-     * follow from it.
+     * As {@link Changes}, but the entry is also a change record for global secondary indexes.
      *
-     * @param before of each change the attributes of the item as it was that are keys of the table
-     *     or of an index, in the order of the changes; absent where there was no item
+     * @param before for each change, the old item's key attributes of the table and its indexes;
+     *     empty if there was no item
      */
     record RecordedChanges(List<Change> changes, List<Optional<Item>> before) implements Command {
         public RecordedChanges {
@@ -51,7 +50,7 @@ public sealed interface Command {
      * Changes of items in a table with local secondary indexes. The entries of the indexes and the
      * sizes of the item collections change with them.
      *
-     * @param changes with the keys of local indexes, too, in what was before
+     * @param changes their old images include the keys of local indexes
      * @param recorded whether the entry is kept as a change record as well
      * @param effects of each change, in the order of the changes
      */
@@ -69,19 +68,18 @@ public sealed interface Command {
     /**
      * What a change does besides changing its item.
      *
-     * @param collectionBytes the size of the item collection then: its items and all entries of
-     *     local indexes for them
-     * @param touchedIndexes the local indexes whose entry for the item comes, goes, moves or
-     *     changes: one bit for each, the lowest for the first of the schema
+     * @param collectionBytes the size of the item collection afterwards: its items and all entries
+     *     of local indexes for them
+     * @param touchedIndexes the local indexes whose entry for the item is added, removed, moved or
+     *     changed: one bit for each, the lowest for the first of the schema
      */
     record CollectionEffect(long collectionBytes, int touchedIndexes) {}
 
     /**
-     * A change of an item from which more follows: a record of the table's stream, or another time
-     * at which the item expires.
+     * A change of an item that also has a stream record, a new expiry time or a global version.
      *
-     * @param change the encoded command that makes the change, one of those above
-     * @param record empty where the stream tells nothing of it
+     * @param change the encoded command that changes the item, of one of the kinds above
+     * @param record empty if the change has no stream record
      * @param stamp present in a global table, for a local write and for any delete
      */
     record TrackedChange(
@@ -122,27 +120,24 @@ public sealed interface Command {
     record TombstonePurged(PlacementKey key, long micros) implements Command {}
 
     /**
-     * What a stream tells besides the new image of the item.
+     * The parts of a stream record other than the new image.
      *
-     * @param before the item as it was, or its keys where the stream needs no more; absent where
-     *     there was none
-     * @param expired whether the item was deleted since its time to live had passed
+     * @param before the old image, or only its keys if the stream needs no more; empty if there was
+     *     no item
+     * @param expired whether time to live deleted the item
      */
     record StreamRecord(Optional<Item> before, boolean expired) {}
 
-    /**
-     * When an item expired before a change, and when it expires from then on, in seconds since
-     * 1970; zero for never.
-     */
+    /** An item's expiry time before and after a change, in seconds since 1970; zero for never. */
     record ExpiryMove(long fromSeconds, long toSeconds) {
         public static final ExpiryMove NONE = new ExpiryMove(0, 0);
     }
 
     /**
-     * A transaction has made a change of an item ready. Until it is finished nobody else changes
-     * the item.
+     * A transaction has prepared an item. No other write changes the item until the transaction
+     * finishes.
      *
-     * @param change with the timestamp of the transaction; empty where the item stays as it is
+     * @param change has the transaction's timestamp; empty if the item is only checked
      */
     record Prepared(PlacementKey key, TransactionIntent intent, Optional<Change> change)
             implements Command {}
@@ -152,8 +147,8 @@ public sealed interface Command {
      *
      * @param change the encoded command that makes the change, one of those above; empty where
      *     nothing changes
-     * @param unchangedAtMicros where the transaction found no item and left it so: its timestamp,
-     *     which no later item may have; else zero
+     * @param unchangedAtMicros the transaction's timestamp if it found no item and created none, or
+     *     else zero. No later item may have it
      */
     record TransactionFinished(
             PlacementKey key,
@@ -163,11 +158,11 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Changes when items are known to expire, where no item changes.
+     * Updates the stored expiry times, and changes no item.
      *
-     * @param added found in items that are older than the table's time to live
-     * @param removed of items that do not expire then any more
-     * @param search how far those items were looked through; empty where that is as it was
+     * @param added the times of items that were written before time to live was enabled
+     * @param removed the times that no longer apply
+     * @param search the progress of the scan for such older items; empty if it is unchanged
      */
     record ExpiriesChanged(List<Expiry> added, List<Expiry> removed, Optional<ExpirySearch> search)
             implements Command {
@@ -181,15 +176,15 @@ public sealed interface Command {
     record Expiry(long seconds, PlacementKey key) {}
 
     /**
-     * How far a partition was looked through for items that expire.
+     * The progress of a partition's scan for items that expire.
      *
-     * @param enabledAtMillis when the table's time to live was enabled, which began the search
-     * @param next the first item that was not looked at; empty where all were
+     * @param enabledAtMillis when time to live was enabled, which started the scan
+     * @param next the first unscanned key; empty once the scan is complete
      */
     record ExpirySearch(long enabledAtMillis, Optional<PlacementKey> next) {}
 
     /**
-     * The table is like this from now on; every entry above was evaluated knowing it.
+     * Replaces the table metadata, with which all later entries are evaluated.
      *
      * @param dropsTombstones whether the table stops being global with this entry
      */
@@ -200,9 +195,9 @@ public sealed interface Command {
     }
 
     /**
-     * All global secondary indexes have taken the change records up to an LSN, which are removed.
+     * Removes the change records up to an LSN, which all global secondary indexes have applied.
      *
-     * @param upToBytes of all change records that there ever were up to this one
+     * @param upToBytes the cumulative size of all change records up to that LSN
      */
     record RecordsTruncated(long upToLsn, long upToBytes) implements Command {}
 
@@ -210,8 +205,8 @@ public sealed interface Command {
     record RecordsInLog() implements Command {}
 
     /**
-     * In a partition of an index: what follows from change records or items of one partition of the
-     * table, and how far the index has got with that one then.
+     * Applies the changes from one partition of the table to a partition of an index, and advances
+     * that feed's position.
      */
     record IndexChanges(GroupId source, FeedPosition position, List<Change> changes)
             implements Command {
@@ -245,11 +240,11 @@ public sealed interface Command {
         }
     }
 
-    /** No split with this child is made, now or later. */
+    /** The split with this child is refused permanently. */
     record SplitDeclined(GroupId child) implements Command {}
 
     /**
-     * The scrub has come this far. No row changes; while replicas are compared, each opens a view
+     * Records the scrub's progress. No row changes; while replicas are compared, each opens a view
      * at this entry.
      */
     record Scrubbed(ScrubState state) implements Command {}
@@ -263,7 +258,7 @@ public sealed interface Command {
 
         long timestampMicros();
 
-        /** The item is this from now on. */
+        /** Creates or replaces the item. */
         record Put(PlacementKey key, StoredItem item) implements Change {
             @Override
             public long timestampMicros() {
@@ -272,7 +267,7 @@ public sealed interface Command {
         }
 
         /**
-         * The item is no more.
+         * Deletes the item.
          *
          * @param timestampMicros of the delete, in microseconds since 1970; no later write to the
          *     partition has an earlier one

@@ -28,7 +28,7 @@ import java.util.SequencedMap;
  * Commands as the payload of log entries.
  *
  * <pre>
- * command := version(1) kind(1) body [dating]                         see Dating
+ * command := version(1) kind(1) body [time-record]                    see TimeRecord
  * changes := count(varint) change*                                    kind 1
  * change  := 1 key length(4) stored-item                              a put; see StoredItem
  *          | 2 key timestamp(8, microseconds since 1970)              a delete
@@ -37,12 +37,12 @@ import java.util.SequencedMap;
  * before  := 0 | 1 item                                              see ItemCodec
  * indexes-defined := version(varint) schema-item count(varint) (index(varint) since(varint))*
  *                                                                    kind 3; TableDescriptorCodec
- * records-trimmed := lsn(varint) bytes(varint)                       kind 4
+ * records-truncated := lsn(varint) bytes(varint)                     kind 4
  * index-changes := source(varint) position count(varint) change*      kind 5; see FeedPosition
  * collection-changes := recorded(1) count(varint) (before change effect)*                  kind 6
  * effect  := collection-bytes(varint) touched-indexes(varint)
- * prepared := key mark (0 | 1 change)                                 kind 7
- * mark    := id(16) length(varint) ledger-key timestamp(8)
+ * prepared := key intent (0 | 1 change)                               kind 7
+ * intent  := id(16) length(varint) ledger-key timestamp(8)
  * transaction-finished := key id(16) (0 | 1 length(varint) command) unchanged-at(varint)    kind 8
  * split-off: see SplitFields                                          kind 12
  * split-declined := child(varint)                                     kind 13
@@ -51,7 +51,7 @@ import java.util.SequencedMap;
  * timestamps-bounded := timestamp(8)                                  kind 16
  * stamped-change := tracked-change version round(varint) local(1)     kind 17; see VersionFields
  * tombstone-purged := key timestamp(8)                                kind 18
- * tombstones-dropped := streamed(1) catalog                           kind 19; as kinds 3 and 11
+ * tombstones-dropped := streamed(1) metadata                          kind 19; as kinds 3 and 11
  * </pre>
  *
  * A replica that meets a version or kind that it does not know cannot apply the entry; so a new one
@@ -59,9 +59,9 @@ import java.util.SequencedMap;
  */
 public final class CommandCodec {
     /**
-     * No longer command of a client may be proposed, and a write of another region gets a quarter
-     * more. Logs, WALs and wires must carry that in one piece. An item's encoding can be five times
-     * its size (sets of large round numbers).
+     * The largest command of a client's write. A write from another region may be a quarter larger.
+     * Logs, WALs and wires must carry that in one piece. An item's encoding can be five times its
+     * size (sets of large round numbers).
      */
     public static final int COMMAND_BYTES_MAX = 2 << 20;
 
@@ -93,18 +93,18 @@ public final class CommandCodec {
     private static final int CHANGE_PUT = 1;
     private static final int CHANGE_DELETE = 2;
 
-    /** A put or delete with an empty key. */
+    /** The size of a put or delete with an empty key. */
     private static final int MIN_CHANGE_BYTES = 10;
 
-    /** The same between what was before and what follows. */
+    /** The smallest change, together with its old image and its effect. */
     private static final int MIN_COLLECTION_CHANGE_BYTES = MIN_CHANGE_BYTES + 3;
 
     private static final int HEADER_BYTES = 8;
 
-    /** About what a mark takes, and the key beside it. */
+    /** The approximate size of an intent with its key. */
     private static final int INTENT_BYTES = 200;
 
-    /** About what the catalog of a few indexes takes. */
+    /** The approximate size of table metadata with a few indexes. */
     private static final int METADATA_BYTES = 4_096;
 
     /** What a change takes besides its key and the attributes of its item. */
@@ -163,19 +163,19 @@ public final class CommandCodec {
         };
     }
 
-    /** Whether an encoded command is a {@link Command.SplitOff}, told without decoding it. */
+    /** Whether an encoded command is a {@link Command.SplitOff}, without decoding it. */
     public static boolean isSplit(byte[] command) {
         return command.length > 1 && command[0] == VERSION && command[1] == KIND_SPLIT_OFF;
     }
 
-    /** Whether an encoded command is a {@link Command.Changes}, told without decoding it. */
+    /** Whether an encoded command is a {@link Command.Changes}, without decoding it. */
     static boolean changesItemsOnly(EncodedCommand command) {
         return command.at(0) == VERSION && command.at(1) == KIND_CHANGES;
     }
 
     /**
-     * Whether an encoded command has to wait where the disk is full: all others end what was begun,
-     * or say how a table is. Told without decoding it.
+     * Returns whether a command must wait while the disk is full, without decoding it. Commands
+     * that finish earlier work or define the table are exempt.
      */
     public static boolean needsFreeSpace(byte[] command) {
         return switch (command.length > 1 ? command[1] : 0) {
@@ -191,7 +191,7 @@ public final class CommandCodec {
         };
     }
 
-    /** Whether a stream may tell something of an encoded command, told without decoding it. */
+    /** Returns whether a command may have a stream record, without decoding it. */
     static boolean mayBeTracked(EncodedCommand command) {
         int kind = command.at(1);
         return command.at(0) == VERSION
@@ -417,7 +417,7 @@ public final class CommandCodec {
         return command;
     }
 
-    /** Returns an encoded command with its dating, if it has one, behind it. */
+    /** Appends the time record to an encoded command, if it is present. */
     public static byte[] withTimeRecord(byte[] command, TimeRecord timeRecord) {
         if (!timeRecord.isPresent()) {
             return command;
@@ -435,7 +435,7 @@ public final class CommandCodec {
         return timeRecord;
     }
 
-    /** Reads a command up to its dating. */
+    /** Reads a command up to its time record. */
     public static Command read(BinaryReader reader) {
         int version = reader.readByte();
         if (version != VERSION) {
@@ -475,7 +475,7 @@ public final class CommandCodec {
         };
     }
 
-    /** The same for one that fills an array, as the payload of a log entry. */
+    /** Decodes a command that fills an array, such as the payload of a log entry. */
     public static Command decode(byte[] payload) {
         return decode(EncodedCommand.of(payload));
     }
@@ -552,9 +552,9 @@ public final class CommandCodec {
     }
 
     /**
-     * The image of an item stays in the command, where that is little more than the image: all who
-     * keep it, the replicas of one process included, then keep the same bytes. One among others is
-     * copied, so that it does not keep them.
+     * Reads an item's image. If it makes up most of the command, it shares the command's array,
+     * also between the replicas of one process. A smaller image is copied, so that it does not keep
+     * the whole command in memory.
      */
     private static StoreValue readImage(BinaryReader reader) {
         int length = reader.readFixed32();

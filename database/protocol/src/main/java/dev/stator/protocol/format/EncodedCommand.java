@@ -5,15 +5,15 @@ import dev.stator.model.codec.BinaryWriter;
 import java.util.Arrays;
 
 /**
- * A command in the form of {@link CommandCodec}: the payload of a log entry, or a part of another
- * command. It stays where it came, so that the image of an item in it is copied by no replica.
+ * A command in the format of {@link CommandCodec}: the payload of a log entry, or a part of another
+ * command. It refers to the array in which it arrived, so no replica copies its item.
  *
- * @param array may hold more; nobody changes it
+ * @param array may hold other bytes too, and must not be modified
  * @param from the index of the first byte
- * @param to the index behind the last one
+ * @param to the index after the last byte
  */
 public record EncodedCommand(byte[] array, int from, int to) {
-    /** A whole array. */
+    /** Wraps a whole array. */
     public static EncodedCommand of(byte[] command) {
         return new EncodedCommand(command, 0, command.length);
     }
@@ -28,7 +28,7 @@ public record EncodedCommand(byte[] array, int from, int to) {
         return to - from;
     }
 
-    /** The byte at an index of the command; zero where that is shorter. */
+    /** Returns the byte at an index of the command, or zero beyond its end. */
     int at(int index) {
         return index < sizeBytes() ? array[from + index] : 0;
     }

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The parts of commands that are about the times at which items expire. */
+/** Encodes the expiry times in commands. */
 final class ExpiryFields {
-    /** A time and an empty key. */
+    /** The size of a time and an empty key. */
     private static final int MIN_BYTES = 2;
 
     private ExpiryFields() {}

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * <pre>
  * version(1) ballot-round(8) ballot-owner(16) max-delete-timestamp(8)          version 1
- *     own-rows(1) recorded-bytes(varint) trimmed-lsn(varint) trimmed-bytes(varint)    version 2
+ *     own-rows(1) recorded-bytes(varint) truncated-lsn(varint) truncated-bytes(varint) version 2
  *     configuration: lsn(varint) ballot-round(8) ballot-owner(16) bytes(length, bytes)  version 3
  *     the same with (0 | 1 configuration), and then a SplitHistory                      version 4
  *     the same, and then rows-to-lsn(varint)                                          version 5
@@ -32,9 +32,10 @@ import java.util.Optional;
  * @param appliedBallot of the entry at the applied position; with the LSN it names the entry
  * @param maxDeleteMicros the latest timestamp of a delete in the partition, in microseconds since
  *     1970; zero where nothing was ever deleted. It stands for the timestamps of all items that are
- *     no more (ATC'23, section 3.3).
- * @param records what the group keeps besides items
- * @param configuration in force at the applied position; none where the group has its first members
+ *     deleted (ATC'23, section 3.3).
+ * @param records the accounting of change records
+ * @param configuration in force at the applied position; none where the group has its initial
+ *     members
  * @param timestampBoundMicros no item has a later timestamp; {@link #UNBOUNDED} until the log has a
  *     {@link Command.TimestampsBounded}
  */
@@ -58,7 +59,7 @@ public record PartitionState(
 
     private static final int ENCODED_BYTES = 1 + 4 * Long.BYTES;
 
-    /** Of a replica that has applied nothing. */
+    /** The state of a replica that has applied nothing. */
     public static final PartitionState INITIAL = new PartitionState(Ballot.NONE, 0);
 
     /** The state of a group that was never scrubbed, and has no bound on its timestamps. */
@@ -78,7 +79,7 @@ public record PartitionState(
                 UNBOUNDED);
     }
 
-    /** Of a group that has items only. */
+    /** Creates the state of a group that stores only items. */
     public PartitionState(Ballot appliedBallot, long maxDeleteMicros) {
         this(
                 appliedBallot,
@@ -89,13 +90,13 @@ public record PartitionState(
     }
 
     /**
-     * What a group keeps besides its items, in rows of its own (see {@link StoreKey}).
+     * Accounts for a group's change records and its other rows (see {@link StoreKey}).
      *
-     * @param ownRows whether it has a catalog of indexes or positions of feeds
-     * @param recordedBytes of all change records that there ever were
-     * @param truncatedLsn change records up to this one are gone
-     * @param truncatedBytes of the change records that are gone
-     * @param rowsToLsn change records up to this one are rows, and later ones are in the log alone
+     * @param ownRows whether it stores table metadata or feed positions
+     * @param recordedBytes the cumulative size of all its change records
+     * @param truncatedLsn the LSN up to which change records are removed
+     * @param truncatedBytes the size of the removed ones
+     * @param rowsToLsn change records up to this LSN are rows, and later ones are only in the log
      */
     public record ChangeRecords(
             boolean ownRows,
@@ -103,12 +104,12 @@ public record PartitionState(
             long truncatedLsn,
             long truncatedBytes,
             long rowsToLsn) {
-        /** Of {@link #rowsToLsn}: the log has no {@link Command.RecordsInLog} yet. */
+        /** The value of {@link #rowsToLsn} while the log has no {@link Command.RecordsInLog}. */
         public static final long ALL_IN_ROWS = Long.MAX_VALUE;
 
         public static final ChangeRecords NONE = new ChangeRecords(false, 0, 0, 0, ALL_IN_ROWS);
 
-        /** Of the change records that are left. */
+        /** Returns the size of the remaining change records. */
         public long bytes() {
             return recordedBytes - truncatedBytes;
         }
@@ -118,7 +119,10 @@ public record PartitionState(
             return rowsToLsn != ALL_IN_ROWS;
         }
 
-        /** Indexes may need the log above this entry; {@code Long.MAX_VALUE} where none of it. */
+        /**
+         * Returns the LSN above which indexes may need the log, or {@code Long.MAX_VALUE} if they
+         * need none of it.
+         */
         public long neededAboveLsn() {
             return bytes() == 0 ? Long.MAX_VALUE : Math.max(truncatedLsn, rowsToLsn);
         }
@@ -130,7 +134,7 @@ public record PartitionState(
                             true, recordedBytes, truncatedLsn, truncatedBytes, rowsToLsn);
         }
 
-        /** With one more record. Where it is the only one, nobody needs the log below it. */
+        /** Adds a record. If it is the only one, no index needs the log below it. */
         public ChangeRecords plus(long lsn, int bytes) {
             long truncatedTo = areInLog() && bytes() == 0 ? lsn - 1 : truncatedLsn;
             return new ChangeRecords(

@@ -7,10 +7,10 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import java.util.Optional;
 
-/** What a node's WAL holds of one replica. */
+/** A record of one replica in its node's WAL. */
 public sealed interface ReplicaRecord {
 
-    /** Whether earlier records of the replica are void. */
+    /** Returns whether this record supersedes the replica's earlier ones. */
     default boolean isReset() {
         return switch (this) {
             case Hosted _, Dropped _, Ended _, Forgotten _ -> true;
@@ -19,7 +19,7 @@ public sealed interface ReplicaRecord {
     }
 
     /**
-     * The replica exists, and this is all that is known of it; earlier records are void.
+     * The complete state of a replica, which supersedes its earlier records.
      *
      * @param keptLsn the node's change log must reach this LSN, and the replica's log begins above
      *     it. A change log that ends earlier has lost entries. Zero if it has none of the group,
@@ -36,22 +36,25 @@ public sealed interface ReplicaRecord {
     record Progress(GroupRecord record) implements ReplicaRecord {}
 
     /**
-     * The replica was dropped; earlier records are void. Stays until its group has ended, so that a
-     * late request does not bring back a member that has forgotten what it voted for.
+     * The tombstone of a dropped replica. It stays until the group has ended, so that a late
+     * request cannot recreate a member that has forgotten its votes.
      *
-     * @param descriptor of what is to be removed from the store
-     * @param removal of a replica that was removed from its group, and may come back; none where
-     *     the group is no more
+     * @param descriptor identifies the rows to remove from the store
+     * @param removal present if the replica was removed from its group and may return; empty if the
+     *     group is deleted
      */
     record Dropped(ReplicaDescriptor descriptor, Optional<Removal> removal)
             implements ReplicaRecord {}
 
     /**
-     * These groups are no more, and get no replica again. Each shard writes it under a key of its
-     * own, and is given those of all shards at a start, since their number may have changed.
+     * These groups are deleted, and never get a replica again. Each shard writes the record under
+     * its own key. At startup it reads those of all shards, because their number may have changed.
      */
     record Ended(GroupRanges groups) implements ReplicaRecord {
-        /** One of the last identifiers, which no group gets; it belongs to that shard. */
+        /**
+         * Returns a shard's key: one of the highest ids, which no group gets, and which maps to
+         * that shard.
+         */
         public static GroupId key(int shard) {
             return new GroupId((long) shard - GroupId.SHARDS_MAX);
         }
@@ -65,13 +68,13 @@ public sealed interface ReplicaRecord {
     record Forgotten() implements ReplicaRecord {}
 
     /**
-     * What the next replica of the group on this node has to know of the one before.
+     * The state that the node's next replica of the group inherits.
      *
-     * @param promised to whom that one gave its word
-     * @param lsn of the configuration that removed it
+     * @param promised the removed replica's promise
+     * @param lsn the LSN of the configuration that removed it
      */
     record Removal(Ballot promised, long lsn) {
-        /** Where there was none before. */
+        /** Stands for no previous replica. */
         public static final Removal NOTHING = new Removal(Ballot.NONE, 0);
     }
 }

@@ -37,7 +37,7 @@ public final class ReplicaRecordCodec {
     private static final int HOSTED_WITH_CHANGES = 8;
     private static final int ENTRY_BYTES_MIN = 2;
 
-    /** Flags of an entry: its kind, a command where there is none, and whether a ballot follows. */
+    /** An entry's flags give its kind, and whether a ballot follows. A command has no kind flag. */
     private static final int BALLOT_START = 1;
 
     private static final int NEW_BALLOT = 2;
@@ -45,11 +45,11 @@ public final class ReplicaRecordCodec {
 
     private static final int MEMBER_BYTES = 17;
 
-    /** In the order of their codes. */
+    /** A role's index is its code. */
     private static final List<Member.Role> ROLES =
             List.of(Member.Role.STORAGE, Member.Role.LOG, Member.Role.ABSENT);
 
-    /** What a record takes besides its entries, but for a descriptor with long keys. */
+    /** The size of a record without its entries, unless its descriptor has long keys. */
     private static final int HEADER_BYTES = 256;
 
     /** What an entry takes besides its payload. */

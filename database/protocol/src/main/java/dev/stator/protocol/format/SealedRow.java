@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * version(1) content checksum(4)
  * </pre>
  *
- * The content of a catalog and of a change record is the command that made it; that of a position
- * is a position as commands have it; that of an item collection's size is a varint.
+ * The content of table metadata and of a change record is the command that created it; that of a
+ * position is a position as commands have it; that of an item collection's size is a varint.
  */
 public final class SealedRow {
     private static final int VERSION = 1;
@@ -44,7 +44,7 @@ public final class SealedRow {
     }
 
     /**
-     * The content.
+     * Verifies a row and returns its content.
      *
      * @throws MalformedEncodingException if the row is damaged or of an unknown version
      */
@@ -82,9 +82,9 @@ public final class SealedRow {
     }
 
     /**
-     * How far items were looked through for the times at which they expire.
+     * Decodes the progress of the scan for expiry times.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the row is malformed
      */
     public static Command.ExpirySearch expirySearch(byte[] row) {
         BinaryReader reader = new BinaryReader(open(row));
@@ -93,7 +93,7 @@ public final class SealedRow {
         return search;
     }
 
-    /** The size of an item collection. */
+    /** Encodes the size of an item collection. */
     public static byte[] ofSize(long bytes) {
         BinaryWriter writer = new BinaryWriter();
         writer.writeVarint(bytes);

@@ -20,10 +20,10 @@ import java.util.TreeMap;
  * The body of a {@link Command.SplitOff}.
  *
  * <pre>
- * split-off := child(varint) range members catalog count(varint) position* count(varint) prepared*
+ * split-off := child(varint) range members metadata count(varint) position* count(varint) prepared*
  * range     := key (0 | 1 key)
  * members   := length(varint) bytes                 as the payload of a configuration
- * catalog   := 0 | 1 length(varint) command
+ * metadata  := 0 | 1 length(varint) command
  * position  := source(varint) position             see FeedPosition
  * prepared  := length(varint) command
  * </pre>

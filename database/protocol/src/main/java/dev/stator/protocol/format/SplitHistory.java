@@ -8,7 +8,7 @@ import dev.stator.replication.GroupId;
 import java.util.Optional;
 
 /**
- * What a partition's log says of splits. Auto-admin asks for one at a time, each with a higher
+ * The latest splits in a partition's log. Auto-admin asks for one at a time, each with a higher
  * identifier for the child than the one before.
  *
  * <pre>
@@ -37,7 +37,7 @@ public record SplitHistory(GroupId decided, Optional<Split> last) {
         return new SplitHistory(child, last);
     }
 
-    /** What is left of the range that the partition began with. */
+    /** Returns the descriptor with the range that the splits have left. */
     public ReplicaDescriptor narrow(ReplicaDescriptor origin) {
         return last.map(split ->
                         origin.withRange(new KeyRange(origin.range().from(), split.range().from())))

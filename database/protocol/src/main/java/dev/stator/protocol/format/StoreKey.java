@@ -18,39 +18,37 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Where an item lies in the store of a node: eight bytes of the table's id, big-endian, then the
- * placement key. So a table's items stand together, in the order of their placement keys, whichever
- * partitions they belong to. A global index has an id as a table has, and its entries lie as items
- * do.
+ * Builds the keys of a node's store. An item's key is its table's id, as eight big-endian bytes,
+ * and then its placement key. So a table's items are adjacent and sorted, whatever their
+ * partitions. A global index has its own id, and its entries are stored as items.
  *
- * <p>The entries of a table's local indexes, the sizes of its item collections, and its tombstones
- * lie each under the table's id with a number in its highest byte, in the order of their placement
- * keys too: what a partition has of them is the same range of placement keys as what it has of the
- * items.
+ * <p>Local index entries, item collection sizes and tombstones use the table's id with a number in
+ * its highest byte. They are sorted by placement key too, so a partition owns the same range of
+ * them as of the items.
  *
- * <p>Above all items are the rows that groups keep for themselves: eight bytes of the group's id
- * with the highest bit set, and a byte that tells what it is.
+ * <p>The rows of the groups sort above all items. Their keys begin with the group's id, with the
+ * highest bit set, and a byte for the kind.
  *
  * <pre>
  * item  := table-id(8) placement-key
- * entry := place(1) table-id(7) placement-key      place of the local index in the schema, from 1
+ * entry := ordinal(1) table-id(7) placement-key    of the local index in the schema, from 1
  * size  := 64(1) table-id(7) hash partition-key    of an item collection, see PlacementKey
  * tomb  := 65(1) table-id(7) placement-key         in a global table, see Tombstone
  * row   := 2^63 + group-id(8) kind(1) rest
- * rest  := nothing             kind 1: the catalog of the table's indexes
- *        | source-group(8)     kind 2: how far the index got with a partition of its table
- *        | placement-key       kind 3: what a transaction has prepared of an item
+ * rest  := nothing             kind 1: the table metadata
+ *        | source-group(8)     kind 2: an index's position in the feed of that partition
+ *        | placement-key       kind 3: a transaction's intent on an item
  *        | lsn(8)              kind 4: a change record
- *        | seconds(8) key      kind 5: an item expires then; by its placement key
- *        | 0(8)                kind 5: how far items were looked through for such times
+ *        | seconds(8) key      kind 5: the expiry time and placement key of an item
+ *        | 0(8)                kind 5: the progress of the scan for expiry times
  * </pre>
  *
- * The value of a row is sealed, see {@link SealedRow}.
+ * The value of a row is a {@link SealedRow}.
  */
 public final class StoreKey {
     private static final int TABLE_ID_BYTES = Long.BYTES;
 
-    /** In the order of the keys, which is unsigned. */
+    /** The highest id, because keys compare as unsigned bytes. */
     private static final long MAX_TABLE_ID = -1;
 
     private static final int TABLE_ID_BITS = 56;
@@ -60,20 +58,20 @@ public final class StoreKey {
     private StoreKey() {}
 
     /**
-     * What stands in place of a table's id before the entries of one of its local indexes.
+     * Returns the key prefix of a local index's entries.
      *
-     * @param ordinal of the index in the table's schema, from zero
+     * @param ordinal the index's position in the table's schema, from zero
      */
     public static long localIndex(long tableId, int ordinal) {
         return prefixOf(tableId, ordinal + 1);
     }
 
-    /** What stands in place of a table's id before the sizes of its item collections. */
+    /** Returns the key prefix of a table's item collection sizes. */
     public static long collectionSizes(long tableId) {
         return prefixOf(tableId, COLLECTION_SIZES);
     }
 
-    /** What stands in place of a table's id before its tombstones. */
+    /** Returns the key prefix of a table's tombstones. */
     public static long tombstones(long tableId) {
         return prefixOf(tableId, TOMBSTONES);
     }
@@ -86,7 +84,7 @@ public final class StoreKey {
     }
 
     /**
-     * Where everything is that a replica keeps: items, entries, sizes, tombstones, and its group's
+     * Returns all ranges of a replica: items, index entries, sizes, tombstones and its group's
      * rows.
      */
     public static List<StoreRange> allOf(ReplicaDescriptor replica) {
@@ -95,7 +93,7 @@ public final class StoreKey {
         return all;
     }
 
-    /** The same without its group's rows: what changes hands with a split. */
+    /** Returns the ranges that a split divides, which are all but the group's rows. */
     public static List<StoreRange> sharedOf(ReplicaDescriptor replica) {
         List<StoreRange> all = new ArrayList<>();
         long tableId = replica.tableId();
@@ -108,7 +106,7 @@ public final class StoreKey {
         return all;
     }
 
-    /** Where a replica has the entries of each local index, by its name. */
+    /** Returns a replica's range of each local index, by name. */
     public static SequencedMap<String, StoreRange> localIndexesOf(ReplicaDescriptor replica) {
         SequencedMap<String, StoreRange> ranges = new LinkedHashMap<>();
         for (SecondaryIndex.Local index :
@@ -186,12 +184,12 @@ public final class StoreKey {
         return row(group, POSITION, source.value());
     }
 
-    /** Where it is kept what a transaction has prepared of an item. */
+    /** Returns the key of a transaction's intent on an item. */
     public static byte[] prepared(GroupId group, PlacementKey key) {
         return ofItem(row(group, PREPARED), key);
     }
 
-    /** Whether this is the key of a row with what a transaction has prepared. */
+    /** Returns whether this is the key of an intent. */
     public static boolean isPrepared(byte[] row) {
         return row.length >= ROW_BYTES && row[Long.BYTES] == PREPARED;
     }
@@ -210,33 +208,33 @@ public final class StoreKey {
         return new StoreRange(change(group, afterLsn + 1), change(group, toLsn + 1));
     }
 
-    /** Where it is kept that an item expires at a time, in seconds since 1970. */
+    /** Returns the key that records an item's expiry time, in seconds since 1970. */
     public static byte[] expiry(GroupId group, long seconds, PlacementKey key) {
         return ofItem(row(group, EXPIRY, seconds), key);
     }
 
-    /** From this item on, in the order of their times, those that expire before another time. */
+    /** Returns the range of expiry rows from the given one up to a time, which is excluded. */
     public static StoreRange expiries(GroupId group, Command.Expiry from, long toSeconds) {
         return new StoreRange(
                 expiry(group, from.seconds(), from.key()), row(group, EXPIRY, toSeconds));
     }
 
-    /** All that is kept of when items expire. */
+    /** Returns the range of all expiry rows of a group. */
     public static StoreRange allExpiries(GroupId group) {
         return new StoreRange(row(group, EXPIRY), row(group, END));
     }
 
-    /** How far the group's items were looked through for times at which they expire. */
+    /** Returns the key that holds the progress of the scan for expiry times. */
     public static byte[] expirySearch(GroupId group) {
         return row(group, EXPIRY, 0);
     }
 
-    /** The time in the key of such a row. */
+    /** Returns the time in the key of an expiry row. */
     public static long secondsOfExpiry(byte[] row) {
         return new BinaryReader(row, ROW_BYTES, row.length).readFixed64();
     }
 
-    /** The placement key in the key of such a row. */
+    /** Returns the placement key in the key of an expiry row. */
     public static PlacementKey keyOfExpiry(byte[] row) {
         return new PlacementKey(Bytes.copyOf(row, ROW_BYTES + Long.BYTES, row.length));
     }
@@ -251,7 +249,7 @@ public final class StoreKey {
         return storeKey.length > 0 && storeKey[0] == 0;
     }
 
-    /** Empty for other rows; else the source of the position in a row. */
+    /** Returns the source group in the key of a feed position, or empty for other rows. */
     public static Optional<GroupId> sourceOf(byte[] row) {
         BinaryReader reader = new BinaryReader(row);
         reader.readFixed64();

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An item as it lies in a store: with the time of its last write and its size, so that both are
+ * An item in its stored format: with the time of its last write and its size, so that both are
  * known without decoding the attributes.
  *
  * <pre>
@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * 2(1) timestamp(8) size(varint) version(see VersionFields) item checksum(4)
  * </pre>
  *
- * The checksum is the CRC32C of all that precedes it. It is made where the item is evaluated and
- * checked wherever the bytes are read, so that it covers the log, the network, the store and the
- * disk in between.
+ * The checksum is the CRC32C of all that precedes it. It is computed where the item is evaluated
+ * and checked wherever the bytes are read, so that it covers the log, the network, the store and
+ * the disk in between.
  *
  * <p>In a global table an item has the {@link Version} of its timestamp and its own region. The
  * second format holds any other version. One without a region is of a table that was not global.
  *
- * <p>Either form is made from the other when it is first asked for. Owned by one thread.
+ * <p>The item is encoded or decoded on first use. Owned by one thread.
  */
 public final class StoredItem {
     private static final int FORMAT = 1;
@@ -38,10 +38,10 @@ public final class StoredItem {
     private static final int CHECKSUM_BYTES = Integer.BYTES;
     private static final int TIMESTAMP_AT = 1;
 
-    /** Version, timestamp, size, and an item without attributes. */
+    /** The size of format, timestamp, size, an empty item and checksum. */
     private static final int MIN_BYTES = 1 + Long.BYTES + 1 + 1 + CHECKSUM_BYTES;
 
-    /** For the framing and for what the encoding adds to a typical item. */
+    /** The bytes that framing and encoding add to a typical item. */
     private static final int OVERHEAD_BYTES = 64;
 
     private final long timestampMicros;
@@ -49,7 +49,7 @@ public final class StoredItem {
 
     private @Nullable Version version;
 
-    /** Where the item begins in the array; zero where there is none yet. */
+    /** The offset of the attributes in the array; zero unless the value was parsed. */
     private int itemAt;
 
     private @Nullable StoreValue value;
@@ -76,7 +76,7 @@ public final class StoredItem {
     /**
      * Checks and takes the stored form, without decoding the attributes.
      *
-     * @param bytes nobody changes them afterwards
+     * @param bytes must not be modified afterwards
      * @throws MalformedEncodingException if they are damaged or of an unknown version
      */
     public static StoredItem parse(byte[] bytes) {
@@ -121,7 +121,7 @@ public final class StoredItem {
         return stored;
     }
 
-    /** Of the write that made the item what it is, in microseconds since 1970. */
+    /** Returns the time of the item's last write, in microseconds since 1970. */
     public long timestampMicros() {
         return timestampMicros;
     }
@@ -146,7 +146,7 @@ public final class StoredItem {
         return stored;
     }
 
-    /** As capacity and the size limit count it. */
+    /** Returns the size that counts for capacity and for the size limit. */
     public int sizeBytes() {
         return sizeBytes;
     }
@@ -166,10 +166,10 @@ public final class StoredItem {
     }
 
     /**
-     * The same, but not decoded before somebody asks for an attribute.
+     * Returns the item, which is decoded only when an attribute is read.
      *
-     * @throws MalformedEncodingException if it does not have the form of an item; what no writer of
-     *     ours does, as texts that are not UTF-8 or names that occur twice, shows only later
+     * @throws MalformedEncodingException if its structure is malformed. Invalid UTF-8 and duplicate
+     *     names, which Stator never writes, are detected only later
      */
     public Item itemAsStored() {
         Item decoded = item;
@@ -203,12 +203,12 @@ public final class StoredItem {
         return decoded;
     }
 
-    /** The stored form. Never to be changed. */
+    /** Returns the encoded bytes, which must not be modified. */
     public byte[] bytes() {
         return value().toArray();
     }
 
-    /** The stored form, perhaps still where it was read. Never to be changed. */
+    /** Returns the encoded bytes, which may share a larger array and must not be modified. */
     public StoreValue value() {
         StoreValue encoded = value;
         if (encoded == null) {

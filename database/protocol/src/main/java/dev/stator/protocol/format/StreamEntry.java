@@ -7,12 +7,13 @@ import dev.stator.replication.LogEntry;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream tells of an entry of a partition's log. */
+/** Extracts the stream record from an entry of a partition's log. */
 public final class StreamEntry {
     private StreamEntry() {}
 
     /**
-     * @return empty where the stream tells nothing of it
+     * Returns the entry's stream record, or empty if it has none.
+     *
      * @throws dev.stator.model.codec.MalformedEncodingException if the entry is damaged
      */
     public static Optional<ItemChange> in(LogEntry entry) {
@@ -36,9 +37,7 @@ public final class StreamEntry {
                         .map(stamp -> write(entry.lsn(), stamp, changeIn(tracked.change())));
     }
 
-    /**
-     * Whether a stream tells its readers or other regions of the entry; its items are not decoded.
-     */
+    /** Returns whether stream readers or other regions get the entry. It decodes no item. */
     public static boolean isStreamed(LogEntry entry) {
         Command.TrackedChange tracked = trackedIn(entry);
         return tracked != null && tracked.isKept();
@@ -92,7 +91,7 @@ public final class StreamEntry {
                     collections.changes().changes().getFirst();
             case Command other ->
                     throw new IllegalArgumentException(
-                            "a stream tells of no " + other.getClass().getSimpleName());
+                            "a stream has no record for " + other.getClass().getSimpleName());
         };
     }
 

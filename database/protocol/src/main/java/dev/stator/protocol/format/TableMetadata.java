@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * What a partition knows of its table.
+ * A partition's copy of its table's definition.
  *
- * @param version of the table's record from which it was made; a lower one is never put in the
- *     place of a higher one
- * @param since for each index the LSN up to which the log was evaluated without knowing it: change
- *     records up to there are not for it
- * @param stream of the stream that the table has or had last
+ * @param version the version of the table record that it comes from; a lower one never replaces a
+ *     higher one
+ * @param since for each index, the last LSN that was evaluated without it. Change records up to
+ *     there do not apply to it
+ * @param stream the bounds of the table's current or last stream
  */
 public record TableMetadata(
         long version,
@@ -34,7 +34,9 @@ public record TableMetadata(
         return definition.schema();
     }
 
-    /** The indexes that are kept: those that have partitions and are not on their way out. */
+    /**
+     * Returns the global indexes to maintain: those that have partitions and are not being deleted.
+     */
     public List<SecondaryIndex.Global> kept() {
         List<SecondaryIndex.Global> kept = new ArrayList<>();
         for (SecondaryIndex.Global index : schema().globalIndexes()) {

@@ -5,9 +5,10 @@ import dev.stator.model.codec.BinaryWriter;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When a leader made an entry or a mark. An entry has one only where its timestamp does not say so.
+ * The time at which a leader created an entry or a watermark. An entry has this record only if its
+ * timestamp does not give that time reliably.
  *
- * @param micros the time from which restores have the entry; of a mark, the leader's clock
+ * @param micros the time from which restores include the entry; for a watermark, the leader's clock
  */
 public record TimeRecord(long micros, UncertainInterval uncertainty) {
     public static final TimeRecord NONE = new TimeRecord(0, UncertainInterval.NONE);
@@ -15,7 +16,7 @@ public record TimeRecord(long micros, UncertainInterval uncertainty) {
     /** Clocks and timestamps that differ by no more than this count as right. */
     public static final long TOLERANCE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 
-    /** Marks come more often, so a longer jump skips times for which a log has nothing. */
+    /** Watermarks come more often, so a longer jump skips times for which a log has nothing. */
     public static final long SHORT_JUMP_MICROS = TimeUnit.MINUTES.toMicros(1);
 
     /** A clock that goes back may have been ahead. This much of the time before is uncertain. */
@@ -25,15 +26,15 @@ public record TimeRecord(long micros, UncertainInterval uncertainty) {
     public static final long SET_BACK_MICROS_MAX = TimeUnit.MINUTES.toMicros(15);
 
     /**
-     * The moments at which a restore may be wrong, from the first up to below the last.
+     * The times to which a restore may be wrong. The end is exclusive.
      *
-     * @param isSkipped whether a clock has skipped them. It may have been behind before, so the
-     *     doubt does not hold up to the group's settled time
+     * @param isSkipped whether a clock has skipped them. It may have been behind before, so times
+     *     up to the group's closed timestamp stay certain
      */
     public record UncertainInterval(long fromMicros, long toMicros, boolean isSkipped) {
         public static final UncertainInterval NONE = new UncertainInterval(0, 0, false);
 
-        /** Returns the moments between two clocks, of which either may be right. */
+        /** Returns the interval between two clocks, of which either may be right. */
         public static UncertainInterval between(long aMicros, long bMicros) {
             return new UncertainInterval(
                     Math.min(aMicros, bMicros),
@@ -45,7 +46,7 @@ public record TimeRecord(long micros, UncertainInterval uncertainty) {
             return toMicros <= fromMicros;
         }
 
-        /** Returns the moments of both, and those between. */
+        /** Returns the smallest interval that contains both. */
         public UncertainInterval and(UncertainInterval other) {
             if (isEmpty() || other.isEmpty()) {
                 return isEmpty() ? other : this;

@@ -13,7 +13,7 @@ import dev.stator.protocol.items.VersionFields;
  * version(see VersionFields) round(varint)        sealed, see SealedRow
  * </pre>
  *
- * @param round that of the table where and when the delete was made
+ * @param round the table's round in the deleting region, at the time of the delete
  */
 public record Tombstone(Version version, long round) {
     public byte[] toRow() {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a replicator knows of the writes that it gets, beyond their time. They end a stored state
- * from feature level 11 on, and take no bytes if there are none.
+ * The state of the links over which a replicator receives writes. From feature level 11 on it is
+ * appended to the stored state, and takes no bytes if it is empty.
  */
 public record InboundLinks(List<InboundLink> links) {
     public static final InboundLinks NONE = new InboundLinks(List.of());

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * What the replicator stores of one global table and one peer. A write that the cursors have passed
- * has reached the peer, or lies in a range that a seeding or catch-up has left.
+ * What the replicator stores of one global table and one remote region. A write that the cursors
+ * have passed has reached that region, or lies in a range that a seeding or catch-up has yet to
+ * compare.
  *
  * @param cursors in the table's stream; none until they are found
  * @param round the table's round before this was saved
@@ -34,6 +35,8 @@ public record LinkState(
         implements LinkStateWithers {
 
     /**
+     * A comparison of the table's items with the remote region's.
+     *
      * @param round the one that all partitions knew at its beginning; empty until it begins
      * @param requests the verifications that had been requested by then
      * @param left the keys that it has yet to compare
@@ -56,7 +59,7 @@ public record LinkState(
         @Tag(4)
         DAILY;
 
-        /** Returns whether the peer should have every write already. */
+        /** Returns whether the remote region should have every write already. */
         public boolean verifies() {
             return this == REQUESTED || this == DAILY;
         }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/** What answers a {@link RemoteCall} that has not failed. */
+/** The answer to a successful {@link RemoteCall}. */
 public sealed interface RemoteAnswer {
-    /** What a region has in the place of a replica. */
+    /** Describes the called replica, or why there is none. */
     sealed interface Description extends RemoteAnswer {}
 
     /**
@@ -68,6 +68,8 @@ public sealed interface RemoteAnswer {
     }
 
     /**
+     * A page of a table that was removed from its global table.
+     *
      * @param items empty unless they were asked for
      * @param next as for {@link Versions}
      * @param keepsVersions whether the table has kept all its tombstones since the removal

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one region asks of another about one global table. Every call may be repeated, delayed or
- * lost.
+ * A call from one region to another about one global table. Every call may be duplicated, delayed
+ * or lost.
  *
- * @param <R> what answers it
+ * @param <R> the type of its answer
  */
 public sealed interface RemoteCall<R extends RemoteAnswer> {
     Target target();
@@ -37,8 +37,8 @@ public sealed interface RemoteCall<R extends RemoteAnswer> {
     record DescribeReplica(Target target) implements Control {}
 
     /**
-     * Asks for what decides on a client's change of the replica. A router asks before it knows the
-     * replicas' ids, so those of the target are empty.
+     * Asks for the tags and the policy that authorize a client's change of the replica. A router
+     * asks before it knows the replicas' ids, so those of the target are empty.
      */
     @Tag(9)
     record DescribeAccess(Target target) implements RemoteCall<RemoteAnswer.Access> {
@@ -56,22 +56,25 @@ public sealed interface RemoteCall<R extends RemoteAnswer> {
     @Tag(6)
     record CheckReplica(Target target, TableDescriptor source) implements Control {}
 
-    /** Brings a client's change to the replica that decides, which must have this generation. */
+    /** Forwards a client's change to the replica that decides, which must have this generation. */
     @Tag(3)
     record ChangeTable(Target target, long generation, ReplicaChange.Decision decision)
             implements Control {}
 
     /**
-     * Brings a client's Delete to the replica that it names. No other kind of call deletes a table.
+     * Forwards a client's Delete to the replica that it names. No other kind of call deletes a
+     * table.
      */
     @Tag(7)
     record DeleteReplica(Target target) implements Control {}
 
-    /** The same, with a number that keeps an earlier intent from confirming it. */
+    /**
+     * As {@link DeleteReplica}, with a token that keeps an earlier intent from confirming the call.
+     */
     @Tag(12)
     record DeleteReplicaOnce(Target target, @Signed long token) implements Control {}
 
-    /** Tells that the caller has sent its last writes, and is no replica from now on. */
+    /** Reports that the caller has sent its last writes, and is no replica from now on. */
     @Tag(8)
     record Leave(Target target) implements Control {}
 
@@ -79,7 +82,7 @@ public sealed interface RemoteCall<R extends RemoteAnswer> {
      * Asks whether a term of the caller's replicator may send writes.
      *
      * @param terms as they are saved, the caller's last
-     * @param site tells the caller's cluster from a copy that has other addresses
+     * @param site distinguishes the caller's cluster from a copy that has other addresses
      * @param knowsRestore whether the caller has saved a new epoch for the verdict RESTORED
      */
     @Tag(10)
@@ -92,7 +95,7 @@ public sealed interface RemoteCall<R extends RemoteAnswer> {
         }
     }
 
-    /** Tells a region that it lacks a replica which is ACTIVE for the caller. */
+    /** Notifies a region that it lacks a replica which is ACTIVE for the caller. */
     @Tag(14)
     record ReportMissing(Target target) implements RemoteCall<RemoteAnswer.Description> {
         @Override

@@ -38,7 +38,7 @@ public sealed interface ReplicaChange {
     @Tag(value = 3, since = FeatureLevel.GLOBAL_TABLES)
     record Disassociate() implements ReplicaChange {}
 
-    /** Notes a peer's status, or makes this replica ACTIVE. */
+    /** Records a remote replica's status, or makes this replica ACTIVE. */
     @Tag(value = 4, since = FeatureLevel.GLOBAL_TABLES)
     record SetStatus(String replicaId, GlobalTable.Status status) implements ReplicaChange {}
 
@@ -49,11 +49,13 @@ public sealed interface ReplicaChange {
     @Tag(value = 5, since = FeatureLevel.GLOBAL_TABLES)
     record Remove(String replicaId) implements ReplicaChange {}
 
-    /** Takes over the additions and removals of replicas that a peer knows. */
+    /** Adopts the additions and removals of replicas that a remote region knows. */
     @Tag(value = 6, since = FeatureLevel.GLOBAL_TABLES)
     record Learn(TableDescriptor remote) implements ReplicaChange {}
 
-    /** Learns from a peer, and makes the next step towards its shared settings. */
+    /**
+     * As {@link Learn}, and also takes the next step towards the remote region's shared settings.
+     */
     @Tag(value = 7, since = FeatureLevel.GLOBAL_TABLES)
     record Follow(TableDescriptor remote) implements ReplicaChange {}
 
@@ -65,11 +67,13 @@ public sealed interface ReplicaChange {
     @Tag(value = 9, since = FeatureLevel.FAILBACK)
     record StoreIntent(long number, String digest) implements ReplicaChange {}
 
-    /** Begins the deletion of this replica for a peer's intent, unless its own is higher. */
+    /**
+     * Begins the deletion of this replica for a remote region's intent, unless its own is higher.
+     */
     @Tag(value = 10, since = FeatureLevel.FAILBACK)
     record DeleteFor(String region, long intentNumber) implements ReplicaChange {}
 
-    /** Notes what a replica was seen to be. */
+    /** Records the generation and the fault that were observed at a replica. */
     @Tag(value = 11, since = FeatureLevel.FAILBACK)
     record RecordObservation(String replicaId, long reachedGeneration, GlobalTable.Fault fault)
             implements ReplicaChange {}
@@ -78,7 +82,7 @@ public sealed interface ReplicaChange {
     @Tag(value = 12, since = FeatureLevel.FAILBACK)
     record ChangeAlone(Decision capacity) implements ReplicaChange {}
 
-    /** Removes a peer for this region's operator; see {@link GlobalTable.Removal}. */
+    /** Removes a remote region for this region's operator; see {@link GlobalTable.Removal}. */
     @Tag(value = 13, since = FeatureLevel.FAILBACK)
     record RemoveLost(
             String replicaId, @Signed long roundBeganMillis, @Signed long arrivedUpToMillis)
@@ -88,7 +92,7 @@ public sealed interface ReplicaChange {
      * Follows a removal by another region's operator.
      *
      * @param replicaId of the one that was removed, which may be this one
-     * @param region that has told of it
+     * @param region that has reported it
      */
     @Tag(value = 14, since = FeatureLevel.FAILBACK)
     record FollowRemoval(String replicaId, String region) implements ReplicaChange {}

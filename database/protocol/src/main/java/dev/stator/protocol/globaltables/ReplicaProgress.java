@@ -9,7 +9,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * How far one replica of a global table has brought its writes to the others.
+ * How far one replica of a global table has replicated its writes to the others.
  *
  * @param remotes one for each replica to which it has begun to send
  * @param terms the last terms of its replicator, the present one last
@@ -30,12 +30,16 @@ public record ReplicaProgress(
             new ReplicaProgress(List.of(), List.of(), 0, Optional.empty(), 0);
 
     /**
-     * @param isSeeded whether the peer has got all that this replica had when it began to send
-     * @param arrivedUpToMillis the peer has all writes that were acknowledged here before this
-     *     time, by this region's clock; zero while it is not seeded
-     * @param arrivedUpToSaves the same moment, as the number of saves that had been made before it
-     * @param epoch the last one in which a pass to the peer has both begun and ended
-     * @param seenTerm the id of the peer's term that this replica has last seen
+     * The progress towards one remote region.
+     *
+     * @param isSeeded whether the remote region has got all that this replica had when it began to
+     *     send
+     * @param arrivedUpToMillis the remote region has all writes that were acknowledged here before
+     *     this time, by this region's clock; zero while it is not seeded
+     * @param arrivedUpToSaves the same point in time, as the number of saves that had been made
+     *     before it
+     * @param epoch the last one in which a pass to the remote region has both begun and ended
+     * @param seenTerm the id of the remote region's term that this replica has last seen
      * @param verified by a replica's id, its last request that a verification has answered
      * @param findings how many differences the verifications have found
      */
@@ -67,7 +71,9 @@ public record ReplicaProgress(
     public record Term(@Fixed long id, long saves) {}
 
     /**
-     * @param replicaIds sorted
+     * A period in which all regions complete their passes.
+     *
+     * @param replicaIds the participating replicas, sorted
      */
     public record Round(long number, long epoch, List<String> replicaIds) {}
 

@@ -7,7 +7,7 @@ import java.util.SequencedMap;
 /**
  * What the replicator stores of one global table.
  *
- * @param remoteProgress the last progress of each peer, by its replica's id
+ * @param remoteProgress the last progress of each remote region, by its replica's id
  * @param formerIds the replicas that had been removed when the epoch last rose for that
  */
 public record ReplicaState(

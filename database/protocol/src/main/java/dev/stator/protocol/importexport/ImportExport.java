@@ -27,7 +27,7 @@ public record ImportExport(
         Outcome outcome) {
     private static final long MICROS = 1_000;
 
-    /** An odd factor, so that the names of different transfers differ. */
+    /** An odd factor, so that the names of different ids differ. */
     private static final int NAME_FACTOR = 0x9E3779B1;
 
     /** The states, with the names of the API. No export is cancelled: it fails. */
@@ -95,7 +95,7 @@ public record ImportExport(
                 : Optional.empty();
     }
 
-    /** Returns the moments that an export reads, in order. */
+    /** Returns the points in time that an export reads, in order. */
     public List<Long> pointsInTime() {
         return Stream.concat(fromMicros().stream(), Stream.of(atMicros())).toList();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
-/** What a client has asked of an export or an import. The constants have the names of the API. */
+/** The client's parameters of an export or an import. The constants have the names of the API. */
 public sealed interface ImportExportSpec {
     BucketPath path();
 
@@ -95,7 +95,7 @@ public sealed interface ImportExportSpec {
             Sse sse,
             ExportFilter filter)
             implements ImportExportSpec {
-        /** Returns the same with another beginning, if it is an increment. */
+        /** Returns this export with another start time, if it is incremental. */
         public Export from(LongUnaryOperator millis) {
             return new Export(
                     path,

@@ -4,16 +4,16 @@ import dev.stator.model.Item;
 import java.util.Optional;
 
 /**
- * What a stream tells of one change of one item.
+ * The stream record of one change of an item.
  *
- * @param lsn of the entry that made the change; it orders the changes of a partition
- * @param before the item as it was, or its keys where the stream needs no more; absent where there
- *     was none
- * @param after the item as it is then; absent where there is none any more
- * @param timestampMicros of the change, in microseconds since 1970
- * @param expired whether the service deleted the item since its time to live had passed
- * @param write in place of both images, for a read {@linkplain
- *     PartitionRequest.ReadChanges#ofWrites of writes}
+ * @param lsn the LSN of its entry, which orders the changes of a partition
+ * @param before the old image, or only its keys if the stream needs no more; empty if there was no
+ *     item
+ * @param after the new image; empty after a delete
+ * @param timestampMicros the time of the change, since 1970
+ * @param expired whether time to live deleted the item
+ * @param write replaces both images in a read {@linkplain PartitionRequest.ReadChanges#ofWrites of
+ *     writes}
  */
 public record ItemChange(
         long lsn,

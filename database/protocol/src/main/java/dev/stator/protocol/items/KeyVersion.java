@@ -4,7 +4,7 @@ import dev.stator.generator.Fixed;
 import dev.stator.model.key.PlacementKey;
 
 /**
- * What a region has of a key, without the attributes.
+ * A region's version of an item, without the attributes.
  *
  * @param checksum of the attributes, and equal in all regions; zero for a tombstone
  */

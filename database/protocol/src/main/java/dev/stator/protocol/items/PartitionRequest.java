@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a request router asks of a replica of one partition. Expressions come parsed; they are
- * evaluated where the items are.
+ * A router's request to a replica of one partition. Its expressions are parsed already, and the
+ * replica evaluates them.
  *
- * @param <R> what answers it when it is served
+ * @param <R> the type of the answer if it is served
  */
 public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     Class<R> answerType();
@@ -44,7 +44,10 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
         };
     }
 
-    /** Returns whether the replication of a global table asks. It is never throttled. */
+    /**
+     * Returns whether the request comes from the replication of a global table. It is never
+     * throttled.
+     */
     default boolean isOfReplication() {
         return this instanceof Write write
                 ? write.change().isOfReplication()
@@ -52,8 +55,8 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     }
 
     /**
-     * Concerns one item and is evaluated on its newest image, strictly one after the other. Goes to
-     * the leader.
+     * A request that the leader evaluates on an item's newest image. Requests for one item run
+     * strictly in sequence.
      */
     sealed interface OnItem<R extends PartitionResponse.Served> extends PartitionRequest<R> {
         PlacementKey key();
@@ -62,9 +65,9 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     /**
      * Changes one item, if its condition holds. Goes to the leader.
      *
-     * @param before whether the item as it was is wanted back
-     * @param after whether the item as it is then is wanted back
-     * @param itemOnFailure whether the item is wanted back when the condition does not hold
+     * @param before whether to return the old image
+     * @param after whether to return the new image
+     * @param itemOnFailure whether to return the item when the condition does not hold
      * @param blind whether the leader need not read the item. The answer may then give its former
      *     size as zero
      */
@@ -139,12 +142,12 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     }
 
     /**
-     * Makes a change of one item ready, as a part of a transaction: it takes place when the
-     * transaction is committed, and until then nobody else may change the item. To be sent once.
+     * Prepares a transaction's change of one item. The change takes effect at the commit, and no
+     * other write may change the item until then. It must be sent only once.
      *
-     * @param change empty where the item only must be such that the condition holds
-     * @param images whether the item is wanted back as it was and as it is to be
-     * @param itemOnFailure whether the item is wanted back when the condition does not hold
+     * @param change empty for a condition check
+     * @param images whether to return the old and the new image
+     * @param itemOnFailure whether to return the item if the condition fails
      */
     record Prepare(
             PlacementKey key,
@@ -160,11 +163,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
         }
     }
 
-    /**
-     * Ends what a transaction has prepared of one item. May be sent any number of times.
-     *
-     * @param commit whether the change takes place
-     */
+    /** Commits or aborts a transaction's intent on one item. It is idempotent. */
     record Finish(PlacementKey key, TransactionId transaction, boolean commit)
             implements OnItem<ToFinish> {
         @Override
@@ -174,10 +173,10 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     }
 
     /**
-     * Deletes an item if its time to live has passed; a partition asks it of itself.
+     * Deletes an item if its time to live has passed. A partition sends this to itself.
      *
-     * @param seconds when the item expires as far as the partition knows, since 1970; where it does
-     *     not expire then, that is forgotten
+     * @param seconds the recorded expiry time, since 1970. The record is removed if the item does
+     *     not expire then
      */
     record Expire(PlacementKey key, long seconds) implements OnItem<ToWrite> {
         @Override
@@ -205,7 +204,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
      *     its stream shard
      * @param bounds of the page; the change that reaches the bytes is the last one
      * @param ofAnyNode whether a node answers with what it has, and not only a leader
-     * @param waitMillis how long a leader that has no change to tell of may wait for one
+     * @param waitMillis how long a leader that has no new change may wait for one
      * @param isStrict whether the page ends before a change that would exceed its bytes, even if it
      *     is then empty
      * @param ofWrites whether the changes are the writes that this region has made to a global
@@ -220,12 +219,12 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             boolean isStrict,
             boolean ofWrites)
             implements PartitionRequest<ToReadChanges> {
-        /** A longer wait counts as this one. */
+        /** Longer waits are reduced to this one. */
         public static final int WAIT_MILLIS_MAX = 3_000;
 
         /**
-         * Asks where the log ends: the answer has no changes and is read to there. What is missing
-         * of it is not of the stream shard that is open now.
+         * Asks for the end of the log. The answer has no changes, and its read position is that
+         * end. The LSNs that it reports as missing precede the open stream shard.
          */
         public static final ReadChanges OF_END =
                 new ReadChanges(Long.MAX_VALUE, Long.MAX_VALUE, new PageBounds(0, 0), false);
@@ -283,8 +282,8 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     }
 
     /**
-     * Asks a node how long somebody may need the changes that it has kept of groups which it was a
-     * member of. Of a group that has no replica there.
+     * Asks a node until when stream readers may need the changes that it keeps of its former
+     * groups. The call must name a group without a replica on that node.
      */
     record FindKeptChanges() implements PartitionRequest<ToFindKeptChanges> {
         @Override
@@ -300,20 +299,23 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             return this instanceof Put || this instanceof Delete;
         }
 
-        /** Returns whether the replication of a global table makes it, and no client. */
+        /**
+         * Returns whether the change comes from the replication of a global table, and not from a
+         * client.
+         */
         default boolean isOfReplication() {
             return this instanceof Replicated || this instanceof Purge;
         }
 
-        /** The item is the given one from now on. */
+        /** Creates or replaces the item. */
         record Put(Item item) implements Change {}
 
         /**
-         * The item is changed; where there is none, it is made from the key.
+         * Updates the item, or creates it from its key.
          *
          * @param key the key attributes
-         * @param indexKeys those keys of secondary indexes that the update writes; it may not give
-         *     them what cannot be a key
+         * @param indexKeys the index keys that the update writes, whose new values must be valid
+         *     keys
          */
         record Update(Item key, UpdateExpression update, List<IndexKey> indexKeys)
                 implements Change {
@@ -326,7 +328,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             }
         }
 
-        /** The item is no more. Not an error where there was none. */
+        /** Deletes the item, if it exists. */
         record Delete() implements Change {}
 
         /**
@@ -390,7 +392,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             return ToRange.class;
         }
 
-        /** Of the items of a table, or of the entries of a global secondary index. */
+        /** Creates a read of a table's items, or of a global secondary index's entries. */
         public Range(
                 KeyRange range,
                 boolean forward,
@@ -425,7 +427,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             return more ? Optional.of(served.from()) : Optional.empty();
         }
 
-        /** The same of another range, within other bounds. */
+        /** Returns this read with another range and other bounds. */
         public Range of(KeyRange part, PageBounds within) {
             return new Range(
                     part,

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public sealed interface PartitionResponse {
 
-    /** The replica did what was asked, or the item was not such that it could be done. */
+    /** The replica has evaluated the request, which either succeeded or failed on its item. */
     sealed interface Served extends PartitionResponse {}
 
     /** Holds items for which the router must have memory. */
@@ -55,10 +55,10 @@ public sealed interface PartitionResponse {
     /**
      * The write is on disk in a quorum. Images are given as far as they were asked for and existed.
      *
-     * @param collectionBytes the size of the item collection then, where the table has local
+     * @param collectionBytes the size of the item collection afterwards, where the table has local
      *     secondary indexes; else zero
      * @param indexUnits what the write costs in each index that it changes. Only a call with a
-     *     deadline is told, since older routers cannot read it
+     *     deadline gets them, since older routers cannot read it
      */
     record Written(
             Optional<Item> before,
@@ -136,13 +136,13 @@ public sealed interface PartitionResponse {
      */
     record Got(Optional<Item> item, int sizeBytes) implements ToGet, WithItems {}
 
-    /** What was prepared of the item is done, or given up; or there is nothing any more. */
+    /** The intent is committed or aborted, or no longer exists. */
     record Finished() implements ToFinish {}
 
     /**
      * Another transaction has prepared the item; nothing was done.
      *
-     * @param stalled whether that was so long ago that somebody should look after it
+     * @param stalled whether the intent is so old that a router should recover its transaction
      */
     record Conflict(TransactionIntent with, boolean stalled) implements ToWrite, ToReadVersion {}
 
@@ -150,13 +150,14 @@ public sealed interface PartitionResponse {
      * The timestamp of the transaction is not above that of the item, or too far from the leader's
      * clock; nothing was done.
      *
-     * @param notAboveMicros a timestamp that it would have to exceed; zero where that is not it
+     * @param notAboveMicros a timestamp that it would have to exceed; zero if the clock is the
+     *     cause
      */
     record TimestampRejected(long notAboveMicros) implements ToPrepare {}
 
     /**
-     * An item, read for a transaction. Two reads of one item with equal versions say that it was
-     * the same at all times from the one to the other.
+     * An item, read for a transaction. Two reads of one item with equal versions prove that it did
+     * not change between them.
      *
      * @param item after the projection
      * @param versionMicros the timestamp of the item; where there is none, of the latest delete in
@@ -233,7 +234,8 @@ public sealed interface PartitionResponse {
      * @param readToLsn all changes up to this one, as far as they were asked for, are in the page
      * @param missingToLsn the node lacks changes up to this one, if it is above what was asked for;
      *     another node may have them
-     * @param withheldBytes the size of the next change if a strict read had no room for it, or zero
+     * @param withheldBytes the size of the next change if it did not fit into a strict read, or
+     *     zero
      */
     record ChangesRead(
             List<ItemChange> changes, long readToLsn, long missingToLsn, int withheldBytes)
@@ -269,8 +271,7 @@ public sealed interface PartitionResponse {
     }
 
     /**
-     * The stream shard in which the reader is has ended, and another one goes on from it. The
-     * control plane knows where.
+     * The reader's stream shard has ended, and has a child. The control plane knows the boundary.
      */
     record StreamShardEnded() implements ToReadChanges {}
 
@@ -283,9 +284,9 @@ public sealed interface PartitionResponse {
             implements ToReadItems, WithItems {}
 
     /**
-     * What the node's change log has can be read up to a time.
+     * Gives the time until which the node's change log can be read.
      *
-     * @param untilMillis since 1970; zero where it has nothing
+     * @param untilMillis since 1970; zero if it holds nothing
      */
     record KeptChanges(long untilMillis) implements ToFindKeptChanges {}
 

@@ -1,11 +1,10 @@
 package dev.stator.protocol.items;
 
 /**
- * Who waits for the answer to a call of a partition. It puts the call into one of three classes: of
- * a client, of a job, or of the system.
+ * The party for which a partition call is queued: a client's account, the jobs or the system.
  *
  * @param account the number of the client's account, or {@link #JOBS}; nodes share their time by it
- * @param timeLeftMillis for how long the waiter still waits. It is a duration because nodes share
+ * @param timeLeftMillis the time until the caller's deadline. It is a duration because nodes share
  *     no clock
  */
 public record Tenant(long account, int timeLeftMillis) {

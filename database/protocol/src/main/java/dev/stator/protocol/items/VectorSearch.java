@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Has a read of a vector index keep only the nearest entries of its page.
+ * Restricts a read of a vector index to the nearest entries of its page.
  *
- * @param vector packed
+ * @param vector the encoded query vector
  * @param distanceLimit only nearer entries are wanted, since the router has enough others
  * @param isContinued whether the page follows an earlier one of the same search
  */

@@ -30,7 +30,7 @@ public final class VersionFields {
         writer.writeVarint(item.round());
     }
 
-    /** The attributes stay encoded until somebody asks for them. */
+    /** The attributes stay encoded until they are read. */
     public static VersionedItem readItem(BinaryReader reader) {
         return new VersionedItem(
                 Fields.readKey(reader),

@@ -11,7 +11,8 @@ import java.util.Optional;
  * An item or a tombstone, as it goes from one region to another.
  *
  * @param item empty if the version is that of a delete
- * @param round that of the table where and when the delete was made; zero for an item
+ * @param round the table's round in the deleting region, at the time of the delete; zero for an
+ *     item
  */
 public record VersionedItem(PlacementKey key, Version version, Optional<Item> item, long round) {
     /** Returns its encoded bytes, which count for {@code RemoteCall.ApplyWrites.BYTES_MAX}. */

@@ -20,7 +20,7 @@ public record Job(
         State state,
         JobProgress progress,
         String detail) {
-    /** The longest detail. A longer one is cut. */
+    /** The longest detail. A longer one is shortened. */
     static final int DETAIL_LENGTH_MAX = 500;
 
     public Job {
@@ -36,7 +36,7 @@ public record Job(
         String accountId();
     }
 
-    /** Fills a new table with the items that another one had at a moment. */
+    /** Fills a new table with the items that another one had at a point in time. */
     @Tag(1)
     public record Restoring(
             String accountId, String sourceName, String targetName, @Signed long atMillis)
@@ -52,7 +52,10 @@ public record Job(
     public enum State {
         @Tag(0)
         RUNNING,
-        /** It has met an obstacle that may pass. This state is reported, and never stored. */
+        /**
+         * It is blocked by an error that may be temporary. This state is reported, and never
+         * stored.
+         */
         @Tag(1)
         WAITING,
         @Tag(2)

@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param id unique in the cluster, and never used again
  * @param from the job's last checkpoint
- * @param isCounted whether it counts against the job if the process ends now. While it does not,
- *     the worker only repeats what the job waits for
+ * @param isCounted whether a crash of the process would now count as a failed attempt. If not, the
+ *     worker only retries the step on which the job waits
  */
 public record JobOrder(long id, String accountId, Task task, JobProgress from, boolean isCounted) {
     /** The kinds of work. */
@@ -19,7 +19,7 @@ public record JobOrder(long id, String accountId, Task task, JobProgress from, b
     /** Loads the items of the source into the target. */
     public record Load(RestorePoint source, TableId target) implements Task {}
 
-    /** Writes the files of an export, from the epochs that have its moments. */
+    /** Writes the files of an export, from the epochs that have its points in time. */
     public record Export(ImportExport importExport, List<RestorePoint> sources) implements Task {
         public RestorePoint sourceAt(long micros) {
             return sources.stream()

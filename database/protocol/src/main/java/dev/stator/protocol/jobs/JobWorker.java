@@ -32,7 +32,7 @@ public interface JobWorker {
     /** The state of an assigned job. */
     enum State {
         RUNNING,
-        /** The last attempt met an obstacle that may pass. The worker tries again. */
+        /** The last attempt met an error that may be temporary. The worker retries. */
         WAITING,
         DONE,
         /** The job can never be done. */

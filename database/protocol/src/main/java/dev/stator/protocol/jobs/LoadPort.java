@@ -11,14 +11,14 @@ public interface LoadPort {
     /** An item to load, with its placement key. */
     record Row(PlacementKey key, Item item) {}
 
-    /** What came of a batch. It may be sent again whatever the outcome. */
+    /** The result of a batch. It may be sent again whatever the outcome. */
     sealed interface Outcome {}
 
     /** Every item of the batch is committed. */
     record Loaded() implements Outcome {}
 
     /**
-     * Some items may be missing for a reason that passes: overload, or a partition without leader.
+     * Some items may be missing for a temporary reason: overload, or a partition without leader.
      */
     record Deferred(String reason) implements Outcome {}
 

@@ -6,7 +6,7 @@ import dev.stator.model.table.TableId;
 import java.util.Optional;
 
 /**
- * A table as one epoch of an archive has it at a moment.
+ * Identifies a table at a point in time, in one epoch of an archive.
  *
  * @param old empty for the cluster's own archive
  * @param atMicros the highest timestamp that is included
@@ -14,7 +14,7 @@ import java.util.Optional;
 public record RestorePoint(
         Optional<OldEpoch> old, @Signed long epoch, TableId table, @Signed long atMicros) {
 
-    /** A moment of the cluster's own archive. */
+    /** Creates a restore point in the cluster's own archive. */
     public RestorePoint(long epoch, TableId table, long atMicros) {
         this(Optional.empty(), epoch, table, atMicros);
     }

@@ -3,10 +3,10 @@ package dev.stator.protocol.messages;
 import dev.stator.replication.NodeId;
 
 /**
- * Where a role runs.
+ * The address of a role on a node.
  *
- * @param instance tells several of one role on one node apart (request routers: one for each event
- *     loop); zero for the others, whose node finds the owner by what the message is about
+ * @param instance distinguishes several instances of a role, such as the router of each event loop.
+ *     It is zero if the node finds the owner from the message's content
  */
 public record Address(NodeId node, Role role, int instance) {
     /** The roles that messages go to. */

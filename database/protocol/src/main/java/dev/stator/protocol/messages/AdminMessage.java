@@ -6,8 +6,7 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 
 /**
- * What auto-admin is asked: the control plane. Only the auto-admin beside the system group's leader
- * acts.
+ * A call to auto-admin, or its answer. Only the auto-admin beside the system group's leader acts.
  */
 @Tag(12)
 public sealed interface AdminMessage extends Message {

@@ -5,7 +5,7 @@ import dev.stator.generator.Tag;
 import dev.stator.protocol.encoding.FeatureLevel;
 import java.util.Optional;
 
-/** What nodes and canaries tell each other. The process takes these, and none of its roles. */
+/** A message between a node and a canary. The process handles it, not one of its roles. */
 @Tag(61)
 @To({})
 public sealed interface CanaryMessage extends Message {
@@ -13,7 +13,7 @@ public sealed interface CanaryMessage extends Message {
     /**
      * Where a node listens for clients.
      *
-     * @param secret of the key by which canaries sign there; each run of the process has its own
+     * @param secret of the key by which canaries sign there; each incarnation has its own
      */
     record CanaryEndpoint(String url, String secret) {
         @Override
@@ -23,7 +23,7 @@ public sealed interface CanaryMessage extends Message {
     }
 
     /**
-     * Names one presence.
+     * Identifies one status message.
      *
      * @param incarnation a random number of the sender's process
      * @param sentNanos by the sender's clock
@@ -39,7 +39,10 @@ public sealed interface CanaryMessage extends Message {
     record CanaryStatus(StatusId statusId, Optional<CanaryEndpoint> endpoint)
             implements CanaryMessage {}
 
-    /** Answers a presence while the node fails the sender's canary, and the other zones pass. */
+    /**
+     * Votes for a node's withdrawal. It answers the node's status while the node fails the sender's
+     * canary, and the other zones pass.
+     */
     @Tag(value = 2, since = FeatureLevel.CANARIES)
     record WithdrawalVote(StatusId statusId, String problem) implements CanaryMessage {}
 }

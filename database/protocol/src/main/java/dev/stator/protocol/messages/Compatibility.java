@@ -25,7 +25,7 @@ public final class Compatibility {
             new AdminResponse.Failed(
                     new ApiError.Validation("The node does not tell of its replicas"));
 
-    /** A router that is told this asks for the whole stream; no client sees it. */
+    /** A router that gets this answer asks for the whole stream; no client sees it. */
     public static final AdminResponse WHOLE_STREAMS_ONLY =
             new AdminResponse.Failed(
                     new ApiError.Validation("The control plane describes whole streams only"));
@@ -70,7 +70,7 @@ public final class Compatibility {
                 || change instanceof TableChange.ExpirySetting;
     }
 
-    /** The answer to a request that nodes which are older than it do not know. */
+    /** Returns the answer that is given on behalf of a node that is too old to know the request. */
     public static AdminResponse answerOfOlder(AdminRequest request) {
         return switch (request) {
             case AdminRequest.ListStreams _ -> new AdminResponse.StreamNames(List.of(), false);

@@ -19,8 +19,8 @@ import java.util.List;
 /** Parsed expressions: conditions and filters, updates, projections. */
 final class ExpressionCodec {
     /**
-     * Nesting beyond this was not written by us: an expression has at most 300 operators, 300 calls
-     * and 310 parentheses (parentheses leave no node behind).
+     * Deeper nesting is malformed: an expression has at most 300 operators, 300 calls and 310
+     * parentheses (parentheses leave no node behind).
      */
     static final int DEPTH_MAX = 700;
 
@@ -64,10 +64,10 @@ final class ExpressionCodec {
                             UpdateExpression.Origin.ATTRIBUTE_UPDATES,
                             UpdateExpression.Origin.STATEMENT));
 
-    /** A kind and a name or number. */
+    /** The size of a kind and a name or number. */
     private static final int ELEMENT_BYTES_MIN = 2;
 
-    /** A name and the number of elements. */
+    /** The size of a name and the number of elements. */
     private static final int PATH_BYTES_MIN = 2;
 
     private ExpressionCodec() {}

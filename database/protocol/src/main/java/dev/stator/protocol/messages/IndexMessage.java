@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What keeps global secondary indexes: auto-admin tells the partitions of a table what indexes it
- * has, and their leaders tell the partitions of the indexes what changed.
+ * A message that maintains global secondary indexes. Auto-admin sends a table's definition to its
+ * partitions, and their leaders send changes to the partitions of the indexes.
  */
 @Tag(13)
 @To(Address.Role.STORAGE)
@@ -28,7 +28,7 @@ public sealed interface IndexMessage extends Message {
 
     GroupId group();
 
-    /** The group whose replica takes it, where it is for a storage node. */
+    /** Returns the group whose replica receives the message at a storage node. */
     default GroupId recipient() {
         return switch (this) {
             case ChangesApplied applied -> applied.source();
@@ -39,10 +39,10 @@ public sealed interface IndexMessage extends Message {
     }
 
     /**
-     * Auto-admin tells the leader of a partition what its table is like. Repeating it changes
-     * nothing. Answered only where it was done.
+     * Auto-admin sends a table's definition to the leader of a partition. It is idempotent, and is
+     * answered only on success.
      *
-     * @param version of the table's record that says so
+     * @param version the version of the table record
      */
     @Tag(value = 1, since = FeatureLevel.FIRST)
     record DefineTable(long callId, GroupId group, long version, TableDefinition definition)
@@ -50,8 +50,7 @@ public sealed interface IndexMessage extends Message {
 
     /**
      * Auto-admin asks the leader of a partition to end the present shard of the table's stream, and
-     * begin another one. Repeating it changes nothing. Answered with {@link TableDefined}, and only
-     * where it was done.
+     * begin another one. It is idempotent. Answered with {@link TableDefined}, and only on success.
      *
      * @param sinceLsn where the shard begins that is to end
      */
@@ -60,10 +59,10 @@ public sealed interface IndexMessage extends Message {
             implements IndexMessage {}
 
     /**
-     * The partition knows the table as the record of this version says, or a later one.
+     * The partition has this version of the table record, or a later one.
      *
-     * @param backfilled those of its indexes that hold all that was in the partition before
-     * @param stream the last shard of the stream that the table has or had last
+     * @param backfilled the indexes whose backfill from this partition is complete
+     * @param stream the last shard of the table's current or last stream
      */
     @Tag(
             value = {2, 6},
@@ -82,13 +81,12 @@ public sealed interface IndexMessage extends Message {
     }
 
     /**
-     * The leader of a partition of a table tells the leader of a partition of an index what
-     * changed.
+     * Carries changes from the leader of a table's partition to the leader of an index's partition.
      *
-     * @param group the partition of the index
-     * @param source the partition of the table
-     * @param from where the index must be for this to follow
-     * @param command to be put in the log as it is; empty to ask where the index is
+     * @param group the index's partition
+     * @param source the table's partition
+     * @param from the position that the index must have for the changes to apply
+     * @param command is appended to the log unchanged; empty to ask for the index's position
      */
     @Tag(value = 3, since = FeatureLevel.FIRST)
     record ApplyChanges(
@@ -96,14 +94,14 @@ public sealed interface IndexMessage extends Message {
             implements IndexMessage {}
 
     /**
-     * Where the partition of the index is with the source, committed: where the sender wanted to
-     * have it, or where it must go on from.
+     * Reports the index's committed position in the source's feed. If the sender expected another
+     * one, it must continue from here.
      */
     @Tag(value = 4, since = FeatureLevel.FIRST)
     record ChangesApplied(long callId, GroupId group, GroupId source, FeedPosition position)
             implements IndexMessage {}
 
-    /** The partition of the index cannot take or list anything here and now. */
+    /** This replica of the index cannot apply or list entries now. */
     @Tag(value = 5, since = FeatureLevel.FIRST)
     record ChangesRefused(long callId, GroupId group, GroupId source, Optional<NodeId> leader)
             implements IndexMessage {}

@@ -31,9 +31,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/** The types of the control plane whose released bytes are not their components in order. */
+/**
+ * Encodes the control plane's types whose released format is not simply their components in order.
+ */
 final class IrregularCodec {
-    /** An empty label and two LSNs. */
+    /** The size of an empty label and two LSNs. */
     private static final int BOUNDS_BYTES_MIN = 3;
 
     private IrregularCodec() {}
@@ -116,7 +118,7 @@ final class IrregularCodec {
                 new StreamDescriptor(table, stream, createdAtMillis, sequences));
     }
 
-    // ---- Nodes, with their usage if any has told it
+    // ---- Nodes, with their usage if any has reported it
 
     static boolean hasSecondTag(AdminResponse.Nodes answer) {
         return answer.nodes().stream().anyMatch(node -> node.usage().isPresent());
@@ -236,7 +238,7 @@ final class IrregularCodec {
 
     // ---- What is not sent
 
-    /** An index that is asked for has no place yet. */
+    /** Writes nothing, because a requested index has no placement yet. */
     static void write(BinaryWriter writer, SecondaryIndex.Placement placement) {}
 
     @BytesMin(0)
@@ -244,7 +246,7 @@ final class IrregularCodec {
         return SecondaryIndex.Placement.NONE;
     }
 
-    /** A vector index is asked for by a change of its own. */
+    /** Writes nothing, because a vector index is added by another kind of change. */
     static void writeVector(BinaryWriter writer, Optional<VectorSchema> vector) {
         Invariants.check(vector.isEmpty(), "AddIndex carries no vector index");
     }

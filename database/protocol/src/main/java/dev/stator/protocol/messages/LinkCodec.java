@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * The calls between regions and their answers, as bytes.
  *
  * <pre>
- * call    := version(1 byte) PeerCall checksum
- * answer  := version(1 byte) (0 PeerAnswer | 1 ApiError) checksum
+ * call    := version(1 byte) RemoteCall checksum
+ * answer  := version(1 byte) (0 RemoteAnswer | 1 ApiError) checksum
  * refusal := 0 oldest(1 byte) newest(1 byte) checksum
  * </pre>
  *
@@ -69,7 +69,7 @@ public final class LinkCodec {
         return frame(isNew ? 2 : 1, writer -> DerivedCodec.writeRemoteCall(writer, call));
     }
 
-    /** Returns what names the call in an intent. */
+    /** Returns the digest that identifies the call in an intent. */
     public static String digestOf(RemoteCall<?> call) {
         byte[] bytes = encode(call);
         return HexFormat.of().toHexDigits(XxHash64.hash(bytes, 0, bytes.length));

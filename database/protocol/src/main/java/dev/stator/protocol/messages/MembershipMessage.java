@@ -8,13 +8,13 @@ import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
 
-/** What is said so that other nodes become members of a group that is there already. */
+/** A message that changes the members of an existing group. */
 @Tag(14)
 @To(Address.Role.STORAGE)
 public sealed interface MembershipMessage extends Message, Message.ToGroup {
 
     /**
-     * Auto-admin asks a leader to exchange members. It is repeated until the leader reports the new
+     * Auto-admin asks a leader to exchange members. It is resent until the leader reports the new
      * ones with its group.
      *
      * @param members in the order that all members are to share
@@ -22,13 +22,13 @@ public sealed interface MembershipMessage extends Message, Message.ToGroup {
     @Tag(value = 1, since = FeatureLevel.MEMBERS_CHANGE)
     record ChangeMembers(GroupId group, List<Member> members) implements MembershipMessage {}
 
-    /** Auto-admin tells a leader of a node that has a replica, and seems to be no member. */
+    /** Auto-admin asks a leader to notify a node that has a replica, but seems to be no member. */
     @Tag(value = 3, since = FeatureLevel.MEMBERS_CHANGE)
     record NotifyRemoved(GroupId group, NodeId node) implements MembershipMessage {}
 
     /**
-     * A leader asks a node for a replica that takes part once it has a snapshot. Repeating it
-     * changes nothing.
+     * A leader asks a node to create a replica, which takes part once it has a snapshot. It is
+     * idempotent.
      *
      * @param descriptor with the present members
      */

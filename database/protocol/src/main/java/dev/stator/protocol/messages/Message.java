@@ -33,8 +33,7 @@ import dev.stator.replication.NodeMessage;
 import java.util.List;
 
 /**
- * Everything that roles say to each other. A call identifier is chosen by the caller and comes back
- * in the answer.
+ * A message between roles. A call identifier is chosen by the caller and comes back in the answer.
  *
  * <p>Each record states its tag, its feature level and its recipient, and the generator derives the
  * code for them. That code tests the kinds in the order in which they are permitted, so those of a
@@ -107,8 +106,8 @@ public sealed interface Message
     record Replication(GroupId group, GroupMessage message) implements Message, ToGroup {}
 
     /**
-     * What groups of one shard say to the same shard of another node, in their order. It exists
-     * between the transports of two processes only: a shard is given the single messages.
+     * The replication messages from one shard to the same shard of another node, in their order. It
+     * exists between the transports of two processes only: a shard is given the single messages.
      */
     @Tag(value = 16, since = FeatureLevel.MESSAGE_BATCHES)
     @To(Address.Role.STORAGE)
@@ -121,13 +120,13 @@ public sealed interface Message
     /** Marks a message by which routers compare their settings. The process takes it. */
     sealed interface OfRouterSettings {}
 
-    /** Tells another router which credentials the sender has in force. */
+    /** Reports to another router which credentials the sender has in force. */
     @Tag(value = 97, since = 10)
     @To({})
     record CredentialsDigest(String digest) implements Message, OfRouterSettings {}
 
     /**
-     * Tells another router what the sender's audit log records.
+     * Reports to another router what the sender's audit log records.
      *
      * @param summary is equal where the settings are, and is shown to operators
      */
@@ -183,7 +182,10 @@ public sealed interface Message
     @To(Address.Role.STORAGE)
     record BetweenNodes(NodeMessage message) implements Message {}
 
-    /** A shard tells the same shard of another node that its disk is full, or has room again. */
+    /**
+     * A shard notifies the same shard of another node that its disk is full, or has free space
+     * again.
+     */
     @Tag(value = 19, since = FeatureLevel.FULL_DISKS)
     @To(Address.Role.STORAGE)
     record DiskFull(boolean isFull) implements Message {}
@@ -230,7 +232,7 @@ public sealed interface Message
     @To({Address.Role.ROUTER, Address.Role.ADMIN})
     record PartitionAnswer(long callId, PartitionResponse response) implements Message {}
 
-    /** Auto-admin asks a node to host a replica. Repeating it changes nothing. */
+    /** Auto-admin asks a node to host a replica. It is idempotent. */
     @Tag(value = 5, since = FeatureLevel.FIRST)
     @To(Address.Role.STORAGE)
     record HostReplica(long callId, ReplicaDescriptor descriptor) implements Message, ToGroup {
@@ -245,12 +247,12 @@ public sealed interface Message
     @To(Address.Role.ADMIN)
     record ReplicaHosted(long callId, GroupId group) implements Message {}
 
-    /** Auto-admin asks a node to drop its replica and its items. Repeating it changes nothing. */
+    /** Auto-admin asks a node to drop its replica and its items. It is idempotent. */
     @Tag(value = 7, since = FeatureLevel.FIRST)
     @To(Address.Role.STORAGE)
     record DropReplica(long callId, GroupId group) implements Message, ToGroup {}
 
-    /** The replica does not exist (any more), on disk too. */
+    /** The node has no such replica, and that is durable. */
     @Tag(value = 8, since = FeatureLevel.FIRST)
     @To(Address.Role.ADMIN)
     record ReplicaDropped(long callId, GroupId group) implements Message {}

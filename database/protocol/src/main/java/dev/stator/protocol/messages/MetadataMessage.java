@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/** What MemDS is told and asked, and what storage nodes report of their groups. */
+/** An update or a query of MemDS, or a storage node's report on its groups. */
 @Tag(11)
 public sealed interface MetadataMessage extends Message {
 
     /**
-     * What a storage node that leads a group says of it; storage nodes are the authority on
+     * A group's leader and members, as the leader reports them. Storage nodes are the authority on
      * membership (ATC'22, section 6.6).
      *
      * @param ballotRound rises with each leader; an older report does not replace a newer one
@@ -47,8 +47,9 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * A storage node tells MemDS and auto-admin what it leads: what changed, and a slice of the
-     * rest in turn. An auto-admin tells the shards of its own node the route of the system group.
+     * A storage node reports the groups that it leads to MemDS and auto-admin: the changed ones,
+     * and the next page of the rest. An auto-admin also sends the system group's route to its own
+     * node's shards.
      */
     @Tag(value = 1, since = FeatureLevel.FIRST)
     @To({Address.Role.MEMDS, Address.Role.ADMIN, Address.Role.STORAGE})
@@ -59,13 +60,13 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * The last split that the log of a partition has made.
+     * The last split in a partition's log.
      *
-     * @param child as it began, with the members that its parent has
+     * @param child the child's initial range, with its parent's members
      */
     record CommittedSplit(GroupId parent, OwnedPartition child) {}
 
-    /** A storage node tells MemDS the splits of the groups of a {@link PushRoutes}. */
+    /** A storage node sends MemDS the splits of the groups of a {@link PushRoutes}. */
     @Tag(value = 26, since = FeatureLevel.SPLITS_ANNOUNCED)
     @To(Address.Role.MEMDS)
     record PushSplits(List<CommittedSplit> splits) implements MetadataMessage {
@@ -94,7 +95,7 @@ public sealed interface MetadataMessage extends Message {
         }
     }
 
-    /** A storage node tells auto-admin what it has counted, a slice in turn. */
+    /** A storage node reports its item counts to auto-admin, one page at a time. */
     @Tag(value = 9, since = FeatureLevel.FIRST)
     @To(Address.Role.ADMIN)
     record ContentsCounted(List<GroupContents> groups) implements MetadataMessage {
@@ -119,7 +120,7 @@ public sealed interface MetadataMessage extends Message {
         }
     }
 
-    /** A storage node tells auto-admin how members keep up, a slice in turn. */
+    /** A storage node reports the lag of members to auto-admin, one page at a time. */
     @Tag(value = 11, since = FeatureLevel.NODES_JOIN)
     @To(Address.Role.ADMIN)
     record ProgressReported(List<GroupProgress> groups) implements MetadataMessage {
@@ -128,7 +129,7 @@ public sealed interface MetadataMessage extends Message {
         }
     }
 
-    /** A storage node tells auto-admin of replicas that it has, a slice in turn. */
+    /** A storage node reports its replicas to auto-admin, one page at a time. */
     @Tag(value = 2, since = FeatureLevel.FIRST)
     @To(Address.Role.ADMIN)
     record ReplicasHeld(List<GroupId> groups) implements MetadataMessage {
@@ -138,19 +139,20 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * Auto-admin answers {@link ReplicasHeld} with groups that no table has or will ever have, a
-     * slice in turn. It tells the auto-admin of that node the same.
+     * Auto-admin answers {@link ReplicasHeld} with groups that no table has or will ever have, one
+     * page at a time. It also sends them to that node's auto-admin.
      */
     @Tag(value = 25, since = FeatureLevel.GROUPS_END)
     @To({Address.Role.STORAGE, Address.Role.ADMIN})
     record GroupsEnded(GroupRanges groups) implements MetadataMessage {}
 
     /**
-     * A table as MemDS holds it.
+     * A table that serves requests, as MemDS holds it.
      *
-     * @param table takes requests; with all its partitions, or in {@link PushChunks} its outline
+     * @param table has all its partitions, except in {@link PushChunks}, where it is only the
+     *     header
      * @param version rises with every change of the table
-     * @param routes what is known of its groups, where anything is
+     * @param routes the known routes of its groups
      */
     record TableEntry(TableDescriptor table, long version, List<GroupRoute> routes) {
         public TableEntry {
@@ -159,10 +161,10 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * All tables whose identifiers are in a range.
+     * All tables whose ids are in a range.
      *
-     * @param after the slice is of the tables above this one
-     * @param upTo and not above this one
+     * @param after the exclusive start
+     * @param upTo the inclusive end
      */
     record TablePage(TableId after, TableId upTo, List<TableEntry> tables) {
         /** Below every table. */
@@ -172,8 +174,8 @@ public sealed interface MetadataMessage extends Message {
         public static final TableId END = new TableId(-1);
 
         /**
-         * For a node that is no MemDS node: it is to know no table, and answers that it is there.
-         * No other slice ends before it begins.
+         * The page for a node without the MemDS role, which keeps no table and only shows that it
+         * is alive. No other page ends before it begins.
          */
         public static final TablePage NOTHING = new TablePage(END, START, List.of());
 
@@ -183,16 +185,13 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * Auto-admin tells a MemDS node of tables: what changed, and a slice of all in turn.
+     * Auto-admin sends a MemDS node the changed tables, and the next page of all tables.
      *
-     * @param callId rises with every push to this MemDS node in a term: what arrives after a later
-     *     one is dropped
-     * @param term of the auto-admin that speaks: the ballot round in which its node leads the
-     *     system group
-     * @param confirmedCallId the latest push of the term after which the MemDS node knew
-     *     everything, and since whose answer the sender has proved that it leads; zero if there is
-     *     none
-     * @param removed tables that take no more requests
+     * @param callId rises with every push to this node in a term; an overtaken push is dropped
+     * @param term the sender's term: the ballot round in which its node leads the system group
+     * @param confirmedCallId the term's latest push after which the node knew all tables, and after
+     *     whose answer a read index confirmed the sender's leadership; zero if there is none
+     * @param removed the tables that no longer serve requests
      */
     @Tag(value = 3, since = FeatureLevel.FIRST)
     @To(Address.Role.MEMDS)
@@ -211,18 +210,18 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * A partition, and whose it is.
+     * A partition with its owner.
      *
      * @param owner a table, or a global secondary index
      */
     record OwnedPartition(TableId owner, PartitionDescriptor partition) {}
 
     /**
-     * Some partitions of a table and its indexes. Each takes the place of the one with the same
-     * first key, and gives it no keys back; none is ever removed but with its owner.
+     * Some partitions of a table and its indexes. Each replaces the one with the same first key,
+     * but never widens its range. A partition is removed only with its owner.
      *
-     * @param partitionCount how many the table and its indexes have in all
-     * @param routes what is known of the groups of these, where anything is
+     * @param partitionCount the total for the table and its indexes
+     * @param routes the known routes of these partitions
      */
     record TableChunk(
             TableId table,
@@ -238,8 +237,8 @@ public sealed interface MetadataMessage extends Message {
     /**
      * A push of bounded size, however many partitions the tables have.
      *
-     * @param headers the push, with tables that lack their partitions. Its slice may name one table
-     *     above its range, whose last piece is yet to come
+     * @param headers the push, with tables that lack their partitions. Its page may name one table
+     *     above its range, whose last chunk is yet to come
      * @param chunks of these tables
      */
     @Tag(value = 20, since = FeatureLevel.PARTITIONS_APART)
@@ -250,7 +249,7 @@ public sealed interface MetadataMessage extends Message {
         }
     }
 
-    /** The partitions whose keys in the tree of a MemDS node begin alike, and their digest. */
+    /** The digest of the partitions that share a key prefix in a MemDS node's tree. */
     record Branch(Bytes prefix, Bytes digest) {}
 
     /** A MemDS node asks another one what it has in these branches, where that differs. */
@@ -263,10 +262,10 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * The answer to {@link CompareRoutes}.
+     * Answers {@link CompareRoutes}.
      *
-     * @param branches right below those that differ
-     * @param routes of the partitions at which those that differ begin
+     * @param branches the children of the branches that differ
+     * @param routes the routes of the partitions at which those branches begin
      */
     @Tag(value = 24, since = FeatureLevel.PARTITIONS_APART)
     @To(Address.Role.MEMDS)
@@ -279,18 +278,15 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * The push was taken in.
+     * Acknowledges a push.
      *
-     * @param ready whether the sender has been told of everything in this term
+     * @param ready whether the sender has received all tables in this term
      */
     @Tag(value = 4, since = FeatureLevel.FIRST)
     @To(Address.Role.ADMIN)
     record TablesApplied(long callId, long term, boolean ready) implements MetadataMessage {}
 
-    /**
-     * Auto-admin tells a node which nodes the cluster has. It does so again and again, one node in
-     * turn.
-     */
+    /** Auto-admin sends the list of nodes periodically, to one node at a time. */
     @Tag(value = 10, since = FeatureLevel.NODES_JOIN)
     @To(Address.Role.ADMIN)
     record PushNodes(NodeList nodes) implements MetadataMessage {}
@@ -311,18 +307,18 @@ public sealed interface MetadataMessage extends Message {
     record FindTable(long callId, String accountId, String tableName) implements MetadataMessage {}
 
     /**
-     * The answer to {@link FindTable}.
+     * Answers {@link FindTable}.
      *
-     * @param table as auto-admin told it: from feature level 6 on, its outline
-     * @param ready whether this MemDS node knows of every table that is ACTIVE and of none that is
-     *     no more; where not, another one may know better
+     * @param table as auto-admin sent it; from feature level 6 on, only its header
+     * @param ready whether this MemDS node knows every ACTIVE table and no deleted one. If not,
+     *     another node may be more current
      */
     @Tag(value = 6, since = FeatureLevel.FIRST)
     @To(Address.Role.ROUTER)
     record TableFound(long callId, Optional<TableDescriptor> table, boolean ready)
             implements MetadataMessage {}
 
-    /** Which of a table's partitions is meant. */
+    /** Selects one of a table's partitions by a key. */
     sealed interface PartitionSelector {
         /** The one that holds the key: the floor of the key among the partitions' first keys. */
         @Tag(1)
@@ -349,7 +345,7 @@ public sealed interface MetadataMessage extends Message {
     record PartitionFound(long callId, Optional<PartitionRoute> route, boolean ready)
             implements MetadataMessage {}
 
-    /** A router that has the outline of a table asks for the partition that a group holds. */
+    /** A router that has the header of a table asks for the partition that a group holds. */
     @Tag(value = 21, since = FeatureLevel.PARTITIONS_APART)
     @To(Address.Role.MEMDS)
     record FindGroup(long callId, TableId table, GroupId group) implements MetadataMessage {}
@@ -363,7 +359,7 @@ public sealed interface MetadataMessage extends Message {
     /**
      * Where a partition is.
      *
-     * @param members the first members as long as no leader has reported
+     * @param members the initial members as long as no leader has reported
      * @param leader the last known one
      * @param ballotRound of the leader's report; zero as long as there is none
      */

@@ -17,7 +17,7 @@ import dev.stator.protocol.items.VersionFields;
 import dev.stator.protocol.streams.StreamFields;
 import java.util.Optional;
 
-/** What is asked of partitions, and their answers. */
+/** Encodes the requests to partitions, and their answers. */
 final class PartitionCodec {
     private static final int WRITE = 1;
     private static final int GET = 2;

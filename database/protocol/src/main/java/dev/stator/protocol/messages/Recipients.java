@@ -3,12 +3,13 @@ package dev.stator.protocol.messages;
 import dev.stator.replication.GroupId;
 import org.jspecify.annotations.Nullable;
 
-/** Tells who takes a message. */
+/** Finds the recipient of a message. */
 public final class Recipients {
     private Recipients() {}
 
     /**
-     * Whether a role takes messages of this kind. What comes over the network may be for nobody.
+     * Returns whether a role handles this kind of message. A message from the network may suit no
+     * role.
      */
     public static boolean isFor(Message message, Address.Role role) {
         return DerivedRecipients.isFor(message, role);

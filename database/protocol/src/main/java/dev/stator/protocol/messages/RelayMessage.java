@@ -6,8 +6,8 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.NodeId;
 
 /**
- * What processes say to each other to get around a broken link. The process takes these, and none
- * of its roles. A relayed envelope is encoded, so that the relay need not read it.
+ * A message that routes around a broken link. The process handles it, not one of its roles. A
+ * relayed envelope is encoded, so that the relay need not read it.
  */
 @Tag(62)
 @To({})

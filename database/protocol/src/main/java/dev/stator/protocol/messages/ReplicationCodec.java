@@ -52,10 +52,10 @@ final class ReplicationCodec {
                             LogEntry.Kind.BALLOT_START,
                             LogEntry.Kind.CONFIGURATION));
 
-    /** Kind, ballot mark, LSN and length of the payload. */
+    /** The size of kind, ballot flag, LSN and payload length. */
     private static final int ENTRY_BYTES_MIN = 4;
 
-    /** Group, round and owner. */
+    /** The size of group, round and owner. */
     private static final int GROUP_BALLOT_BYTES_MIN = 2 + Fields.NODE_BYTES;
 
     private ReplicationCodec() {}
@@ -287,7 +287,7 @@ final class ReplicationCodec {
         return entries;
     }
 
-    /** One byte if it is the expected one. */
+    /** Writes a ballot, which takes one byte if it is the expected one. */
     private static void writeRelative(BinaryWriter writer, Ballot ballot, Ballot expected) {
         boolean differs = !ballot.equals(expected);
         writer.writeBoolean(differs);

@@ -22,10 +22,10 @@ final class SnapshotCodec {
     private static final int PUT = 1;
     private static final int DELETE = 2;
 
-    /** A kind and the length of a key; or the lengths of two keys. */
+    /** The size of a kind and a key length, or of two key lengths. */
     private static final int CHANGE_BYTES_MIN = 2;
 
-    /** A kind and two lengths. */
+    /** The size of a kind and two lengths. */
     private static final int WRITE_OVERHEAD_BYTES = 8;
 
     private static final int CHUNK_OVERHEAD_BYTES = 1 << 10;
@@ -121,7 +121,7 @@ final class SnapshotCodec {
         }
     }
 
-    /** It stays in the message: most rows go from there into a file, and are garbage then. */
+    /** Reads a value without a copy, because most rows are written to a file and then discarded. */
     private static StoreValue readValue(BinaryReader reader) {
         int length = reader.readCount(1);
         return new StoreValue(reader.unsafeArray(), reader.skip(length), length);

@@ -12,10 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is said while a leader copies its replica to a member that lacks items, or whose log ends
- * where the leader's no longer reaches. Below {@link FeatureLevel#SNAPSHOT_FILES} there is no
- * offer, and chunks have no span. A replica that repairs damage has single ranges copied, from any
- * member.
+ * A message by which a leader copies its replica to a member that lacks items, or whose log ends
+ * below the leader's truncation point. Below {@link FeatureLevel#SNAPSHOT_FILES} there is no offer,
+ * and chunks have no span. A replica that repairs damage has single ranges copied, from any member.
  */
 @To(Address.Role.STORAGE)
 public sealed interface SnapshotMessage extends Message, Message.ToGroup {
@@ -23,19 +22,23 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
     /** Rises with each transfer of one sender. */
     long snapshotId();
 
-    /** The sender has clients to serve: the receiver is to take the rows of all at its pace. */
+    /** The sender has clients to serve, so the receiver should slow down all its snapshots. */
     @Tag(value = 24, since = FeatureLevel.SHARED_PACING)
     record SenderBusy(GroupId group, long snapshotId) implements SnapshotMessage {}
 
     /**
-     * @param lsn up to where the sender's store has the log applied
+     * Offers a snapshot.
+     *
+     * @param lsn the applied LSN of the sender's store
      */
     @Tag(value = 20, since = FeatureLevel.SNAPSHOT_FILES)
     record SnapshotOffer(GroupId group, long snapshotId, long lsn) implements SnapshotMessage {}
 
     /**
-     * @param cursor what the receiver has of earlier transfers. The start with an LSN says that it
-     *     has all items of that LSN, and gives them up for a whole copy only
+     * Accepts an offer.
+     *
+     * @param cursor the part that the receiver has from earlier transfers. A start cursor with an
+     *     LSN means that it has all items at that LSN, and discards them only for a complete copy
      */
     @Tag(value = 21, since = FeatureLevel.SNAPSHOT_FILES)
     record SnapshotWanted(GroupId group, long snapshotId, SnapshotCursor cursor)
@@ -45,8 +48,8 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
      * The next rows in key order, or what has changed in those that were sent before.
      *
      * @param index of the chunk in the transfer, from 0
-     * @param lsn up to where the log is applied in all that was sent, this chunk included
-     * @param state that goes with the LSN
+     * @param lsn the applied LSN of all rows sent so far, this chunk included
+     * @param state the partition's state at that LSN
      */
     @Tag(
             value = {9, 22},
@@ -62,7 +65,7 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
             Optional<Span> span)
             implements SnapshotMessage {
 
-        /** Without a span. */
+        /** Creates a chunk without a span. */
         public SnapshotChunk(
                 GroupId group,
                 long snapshotId,
@@ -74,7 +77,7 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
             this(group, snapshotId, index, lsn, state, writes, last, Optional.empty());
         }
 
-        /** The same with a span, and the checksum over both. */
+        /** Returns this chunk with a span, and a checksum over both. */
         public SnapshotChunk spanning(
                 SnapshotCursor from, byte[] toKey, List<RangeDelete> deletes) {
             int checksum = ChunkChecksum.of(this, new Span(from, toKey, deletes, 0));
@@ -87,20 +90,23 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
             return span.isEmpty() || !Arrays.equals(span.get().from.key(), span.get().toKey);
         }
 
-        /** Where a receiver is that has taken it; of no use to anybody where it has no span. */
+        /**
+         * Returns the receiver's cursor after this chunk. Without a span it is the start, so the
+         * transfer cannot resume.
+         */
         public SnapshotCursor to() {
             return span.map(known -> new SnapshotCursor(known.toKey, lsn, state))
                     .orElse(SnapshotCursor.START);
         }
 
-        /** Whether it is what the sender has read from its store. */
+        /** Returns whether the checksum matches, if there is one. */
         public boolean isIntact() {
             return span.isEmpty() || span.get().checksum == ChunkChecksum.of(this, span.get());
         }
     }
 
     /**
-     * From where to where a chunk takes its receiver.
+     * The receiver's cursor before a chunk, and its key afterwards.
      *
      * @param toKey above that of {@code from} for rows, the same for changes
      * @param rangeDeletes take effect before the writes
@@ -121,19 +127,21 @@ public sealed interface SnapshotMessage extends Message, Message.ToGroup {
             implements SnapshotMessage {}
 
     /**
-     * Asks for the rows of a range that is damaged at the asker.
+     * Requests the rows of a range that is damaged at the sender.
      *
-     * @param snapshotId of this question
-     * @param notBelowLsn up to where the log must be applied in the rows
+     * @param snapshotId identifies this request
+     * @param notBelowLsn the lowest acceptable applied LSN
      */
     @Tag(value = 30, since = FeatureLevel.REPAIRS)
     record RowsWanted(GroupId group, long snapshotId, StoreRange range, long notBelowLsn)
             implements SnapshotMessage {}
 
     /**
-     * @param range the first part of the wanted range that the sender can read; empty, and at the
-     *     end of that range, where there is none
-     * @param rows all that this part has at the LSN
+     * Answers {@link RowsWanted}.
+     *
+     * @param range the first readable part of the requested range. If there is none, an empty range
+     *     at its end
+     * @param rows all rows of that part at the LSN
      */
     @Tag(value = 31, since = FeatureLevel.REPAIRS)
     record RowsFound(

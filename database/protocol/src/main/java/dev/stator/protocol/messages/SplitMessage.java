@@ -12,13 +12,13 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** What is said so that a partition becomes two. */
+/** A message that splits a partition. */
 @Tag(15)
 public sealed interface SplitMessage extends Message {
     /** The longest key at which a partition is split: its state in the store holds two of them. */
     int KEY_BYTES_MAX = 512;
 
-    /** A storage node tells auto-admin of its hottest and largest partitions. */
+    /** A storage node reports its hottest and largest partitions to auto-admin. */
     @Tag(value = 1, since = FeatureLevel.SPLITS)
     @To(Address.Role.ADMIN)
     record FindingsReported(List<SplitFinding> findings) implements SplitMessage {
@@ -28,7 +28,7 @@ public sealed interface SplitMessage extends Message {
     }
 
     /**
-     * Auto-admin asks the leader of a partition to split it. It is repeated until it is answered.
+     * Auto-admin asks the leader of a partition to split it. It is resent until it is answered.
      *
      * @param key the first one of the child
      * @param preferredLeader the member that is to lead the child
@@ -45,7 +45,7 @@ public sealed interface SplitMessage extends Message {
             implements SplitMessage, ToGroup {}
 
     /**
-     * What auto-admin goes by.
+     * The table metadata on which auto-admin bases the split.
      *
      * @param version of the table's record; zero where the partition is to keep what it knows
      * @param streamShard the partition's open stream shard, according to the table's record
@@ -54,10 +54,10 @@ public sealed interface SplitMessage extends Message {
             long version, TableDefinition definition, Optional<StreamBounds> streamShard) {}
 
     /**
-     * The partition's log says what has become of a split.
+     * Reports the outcome of a split, as the partition's log records it.
      *
      * @param lsn of the entry that made it; zero where it was declined
-     * @param obstacle why it was declined, for people; empty where this leader does not know
+     * @param obstacle why it was declined, for operators; empty where this leader does not know
      */
     @Tag(value = 3, since = FeatureLevel.SPLITS)
     @To(Address.Role.ADMIN)
@@ -65,8 +65,8 @@ public sealed interface SplitMessage extends Message {
             implements SplitMessage {}
 
     /**
-     * A member of a group that was split off asks another first member for its replica, which votes
-     * at once and gets its items later. Repeating it changes nothing.
+     * A member of a group that was split off asks another initial member to create its replica,
+     * which votes at once and gets its items later. It is idempotent.
      *
      * @param lsn of the split
      */

@@ -32,7 +32,7 @@ public sealed interface StreamRepairMessage extends Message {
      *
      * @param afterLsn no record is missing between this LSN and the last of the entries
      * @param readToLsn the node has nothing else up to here. If this is the LSN after which entries
-     *     were wanted, the node cannot tell yet
+     *     were wanted, the node does not know yet
      */
     @Tag(value = 2, since = FeatureLevel.STREAM_REPAIRS)
     @To(Address.Role.STORAGE)

@@ -41,8 +41,8 @@ public sealed interface TokenMessage extends Message {
     record BucketId(TableId owner, Access access) {}
 
     /**
-     * What a router tells and wants of one bucket. It holds all that a GAC node needs, so that the
-     * node may have started just now.
+     * A router's request for tokens from one bucket. It holds all that a GAC node needs, so that
+     * the node may have started just now.
      */
     record TokenClaim(
             BucketId bucket, Terms terms, LastGrant last, Usage usage, WantedTokens want) {
@@ -73,7 +73,7 @@ public sealed interface TokenMessage extends Message {
      * @param spentUnits since the last claim; negative if refunds outweigh
      * @param demandPerSecond the units of all requests, throttled ones included
      * @param consumedPerSecond the units of the admitted requests
-     * @param isOverloaded whether the router has found that the nodes have no room
+     * @param isOverloaded whether the router has found that the nodes are overloaded
      */
     record Usage(
             @Signed double spentUnits,
@@ -93,7 +93,7 @@ public sealed interface TokenMessage extends Message {
     /**
      * The tokens that a router holds from its claim on. They replace those that it held before.
      *
-     * @param isScarce whether the bucket is nearly empty, so that asking again at once is in vain
+     * @param isScarce whether the bucket is nearly empty, so that asking again at once is useless
      * @param share the fraction of the rate that the router keeps when no GAC node answers
      * @param balanceUnits the unspent units of the bucket, at GAC and at all routers
      */

@@ -5,7 +5,7 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.items.TransactionId;
 import dev.stator.protocol.items.TransactionIntent;
 
-/** What messages say of transactions. */
+/** Encodes transaction ids and intents in messages. */
 final class TransactionFields {
     private TransactionFields() {}
 

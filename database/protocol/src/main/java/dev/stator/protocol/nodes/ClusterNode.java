@@ -5,11 +5,11 @@ import dev.stator.replication.NodeId;
 /**
  * A node of the cluster.
  *
- * @param zone the availability zone it stands in
- * @param name under which operators know it
- * @param rpc where other nodes reach it, as HOST:PORT; empty where they need no address
- * @param isDraining its replicas go to other nodes, and it gets no more
- * @param rack within its zone; empty where none is declared
+ * @param zone its availability zone
+ * @param name the name that operators use
+ * @param rpc its address for other nodes, as HOST:PORT; empty if they need none
+ * @param isDraining whether its replicas move to other nodes, and it gets no new ones
+ * @param rack its rack within the zone; empty if none is declared
  */
 public record ClusterNode(
         NodeId node,
@@ -20,7 +20,7 @@ public record ClusterNode(
         NodeRoles roles,
         String rack) {
 
-    /** One in no rack. */
+    /** Creates a node without a rack. */
     public ClusterNode(
             NodeId node,
             String zone,
@@ -31,12 +31,12 @@ public record ClusterNode(
         this(node, zone, name, rpc, isDraining, roles, "");
     }
 
-    /** One with all roles. */
+    /** Creates a node with all roles. */
     public ClusterNode(NodeId node, String zone, String name, String rpc, boolean isDraining) {
         this(node, zone, name, rpc, isDraining, NodeRoles.ALL);
     }
 
-    /** One that is known by its identity only. */
+    /** Creates a node that is named after its id, and has no address. */
     public ClusterNode(NodeId node, String zone) {
         this(node, zone, node.toString(), "", false);
     }
@@ -45,7 +45,7 @@ public record ClusterNode(
         return roles.has(role);
     }
 
-    /** The same where others reach it there. */
+    /** Returns this node with another address. */
     public ClusterNode at(String address) {
         return new ClusterNode(node, zone, name, address, isDraining, roles, rack);
     }
@@ -54,7 +54,7 @@ public record ClusterNode(
         return new ClusterNode(node, zone, name, rpc, wanted, roles, rack);
     }
 
-    /** The same with other roles. */
+    /** Returns this node with other roles. */
     public ClusterNode as(NodeRoles others) {
         return new ClusterNode(node, zone, name, rpc, isDraining, others, rack);
     }

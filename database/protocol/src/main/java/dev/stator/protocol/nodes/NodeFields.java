@@ -5,12 +5,12 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.encoding.Fields;
 
-/** The nodes of a cluster, as messages and the file of known nodes have them. */
+/** Encodes nodes for messages and for the file of known nodes. */
 public final class NodeFields {
-    /** Identity, three empty texts, and what else is said of it. */
+    /** The size of an id, three empty strings and the flags. */
     public static final int NODE_BYTES_MIN = Fields.NODE_BYTES + 4;
 
-    /** A bit of the last byte of a node; above it stand its roles, zero for all. */
+    /** The lowest bit of the flags. The roles follow it, with zero for all roles. */
     private static final int DRAINING = 1;
 
     private static final int ROLES_SHIFT = 1;

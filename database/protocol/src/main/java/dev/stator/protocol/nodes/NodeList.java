@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * The nodes of a cluster, as the system group has them.
  *
- * @param version rises with every change; zero of the nodes that the cluster began with
+ * @param version rises with every change; zero for the initial nodes
  */
 public record NodeList(long version, List<ClusterNode> nodes) {
     public NodeList {
@@ -52,12 +52,12 @@ public record NodeList(long version, List<ClusterNode> nodes) {
         return nodes.stream().filter(known -> known.node().equals(node)).findFirst();
     }
 
-    /** Those with a role, in their order. */
+    /** Returns the nodes that have a role, in their order. */
     public static List<ClusterNode> with(NodeRole role, List<ClusterNode> nodes) {
         return nodes.stream().filter(node -> node.has(role)).toList();
     }
 
-    /** What a cluster needs and only this node is. */
+    /** Returns the required roles that only this node has. */
     public List<NodeRole> rolesOnlyOf(ClusterNode only) {
         List<NodeRoles> others =
                 nodes.stream()
@@ -67,7 +67,7 @@ public record NodeList(long version, List<ClusterNode> nodes) {
         return NodeRoles.missingAmong(others).stream().filter(only::has).toList();
     }
 
-    /** The next version, with another node in the place of one with its identity. */
+    /** Returns the next version, in which this node replaces the one with its id. */
     public NodeList with(ClusterNode changed) {
         return new NodeList(
                 version + 1,

@@ -15,19 +15,19 @@ public enum NodeRole {
     /** Hosts log replicas only. */
     LOG(8);
 
-    /** Of its own in messages and files; never changed. */
+    /** The role's bit in messages and files, which never changes. */
     final int bit;
 
     NodeRole(int bit) {
         this.bit = bit;
     }
 
-    /** As operators write it. */
+    /** Returns the name that operators use. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The one of a word; empty where no role is called so. */
+    /** Returns the role with this name, or empty if there is none. */
     public static Optional<NodeRole> of(String word) {
         return Stream.of(values()).filter(role -> role.word().equals(word)).findFirst();
     }

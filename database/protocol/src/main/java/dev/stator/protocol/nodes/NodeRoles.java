@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * NodeRole#STORAGE}.
  */
 public record NodeRoles(List<NodeRole> roles) {
-    /** Of a node of which nothing else is said. */
+    /** The default roles. */
     public static final NodeRoles ALL = of(NodeRole.ROUTER, NodeRole.MEMDS, NodeRole.STORAGE);
 
     public NodeRoles {
@@ -37,31 +37,32 @@ public record NodeRoles(List<NodeRole> roles) {
         return roles.contains(role);
     }
 
-    /** Whether the node may have replicas, if only of logs. */
+    /** Returns whether the node may host storage replicas or log replicas. */
     public boolean hostReplicas() {
         return has(NodeRole.STORAGE) || has(NodeRole.LOG);
     }
 
-    /** Whether a node may have replicas with these roles that it could not go on with as others. */
+    /**
+     * Returns whether a node with these roles may have replicas that the other roles cannot host.
+     */
     public boolean loseReplicasAs(NodeRoles others) {
         return (has(NodeRole.STORAGE) && !others.has(NodeRole.STORAGE))
                 || (hostReplicas() && !others.hostReplicas());
     }
 
-    /** The roles without which no cluster serves, and that none of its nodes has. */
+    /** Returns the required roles that none of these nodes has. */
     public static List<NodeRole> missingAmong(Collection<NodeRoles> nodes) {
         return ALL.roles.stream()
                 .filter(role -> nodes.stream().noneMatch(node -> node.has(role)))
                 .toList();
     }
 
-    /** For people. */
     @Override
     public String toString() {
         return roles.stream().map(NodeRole::word).collect(Collectors.joining(", "));
     }
 
-    /** What differs from {@link #ALL}, a bit for each role: zero where nothing does. */
+    /** Returns a bit for each role that differs from {@link #ALL}, so that the default is zero. */
     public int code() {
         return bits(ALL.roles) ^ bits(roles);
     }

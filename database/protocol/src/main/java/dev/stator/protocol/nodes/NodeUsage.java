@@ -5,9 +5,9 @@ package dev.stator.protocol.nodes;
  *
  * @param freeBytes what it may still write to the disk of its data directory
  * @param diskBytes the size of that disk; zero where the node keeps all in memory
- * @param loadPercent of the time in which its shards have worked lately
+ * @param loadPercent the recent utilization of its shards
  */
 public record NodeUsage(long freeBytes, long diskBytes, int loadPercent) {
-    /** Of a node without a disk that has nothing to do. */
+    /** The usage of an idle node without a disk. */
     public static final NodeUsage NONE = new NodeUsage(0, 0, 0);
 }

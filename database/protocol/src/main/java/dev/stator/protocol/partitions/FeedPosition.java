@@ -9,33 +9,33 @@ import dev.stator.protocol.encoding.Fields;
 import java.util.Optional;
 
 /**
- * How far a partition of an index has got with one partition of its table.
+ * The progress of an index's partition in applying the changes of one partition of its table.
  *
  * <pre>
  * position := lsn(varint) key flags(1) [range]       flags: 1 backfilled, 2 a range follows
  * </pre>
  *
- * @param lsn it holds what follows from all change records up to this one
- * @param backfilledTo it holds the entries of all items below this key which were there before the
- *     index, or before its repair
- * @param backfilled whether that is all of them
- * @param cleanupRange present during a repair: the keys of the index among which entries may be
- *     left that no item has any more
+ * @param lsn the last applied change record
+ * @param backfilledTo the key below which all items that predate the index, or its repair, have
+ *     their entries
+ * @param backfilled whether the backfill is complete
+ * @param cleanupRange present during a repair: the index keys that may still have entries without
+ *     an item
  */
 public record FeedPosition(
         long lsn, PlacementKey backfilledTo, boolean backfilled, Optional<KeyRange> cleanupRange) {
-    /** Nothing was taken yet. */
+    /** The position before the first change. */
     public static final FeedPosition START = new FeedPosition(0, PlacementKey.FIRST, false);
 
     private static final int BACKFILLED = 1;
     private static final int IN_REPAIR = 2;
 
-    /** One that needs no repair. */
+    /** Creates a position outside a repair. */
     public FeedPosition(long lsn, PlacementKey backfilledTo, boolean backfilled) {
         this(lsn, backfilledTo, backfilled, Optional.empty());
     }
 
-    /** Where the repair of a partition begins, which is told of no records up to an LSN. */
+    /** Returns the position at which a repair begins. It skips the change records up to the LSN. */
     public static FeedPosition ofRepair(long lsn, KeyRange partition) {
         return new FeedPosition(lsn, PlacementKey.FIRST, false, Optional.of(partition));
     }

@@ -7,11 +7,11 @@ import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Members of groups, between the form in which tables keep them and that of replication. */
+/** Converts members between their form in table descriptors and that of replication. */
 public final class Members {
     private Members() {}
 
-    /** The first members of a partition's group. */
+    /** The initial members of a partition's group. */
     public static List<Member> of(PartitionDescriptor partition) {
         List<Member> members = new ArrayList<>(partition.members().size());
         for (MemberDescriptor member : partition.members()) {
@@ -26,7 +26,7 @@ public final class Members {
         return members;
     }
 
-    /** A member that votes, as a table keeps it. */
+    /** Returns the descriptor of a voting member. */
     public static MemberDescriptor describe(Member member) {
         return new MemberDescriptor(
                 member.node().high(),

@@ -10,7 +10,7 @@ import dev.stator.replication.GroupId;
  * @param leader by name; empty where none is known
  * @param contents as they were last counted
  * @param heat of all its replicas together
- * @param split what is under way or stands against it, in words; empty for nothing
+ * @param split describes a running split or what prevents one; otherwise empty
  */
 public record PartitionReport(
         Owner owner,
@@ -21,7 +21,7 @@ public record PartitionReport(
         String split) {
 
     /**
-     * What it is a partition of.
+     * The table or index that has the partition.
      *
      * @param index empty for the table itself
      */

@@ -8,16 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node must know to host a replica of a partition.
+ * Describes a replica to the node that hosts it.
  *
- * @param tableId the table, as the prefix of its items in a store
- * @param range that the partition began with, in messages and in the WAL; its log says what splits
- *     have left of it
- * @param members in an order that all replicas share; the first one is the preferred first leader
- * @param localSchema of a table with local secondary indexes, which never change: the partition
- *     keeps their entries, see {@link TableSchema#local}. The range of such a partition begins and
- *     ends between item collections, never inside of one: an entry is where its item is, and a
- *     collection has one size.
+ * @param tableId the prefix of its items in the store
+ * @param range in messages and in the WAL, the partition's initial range. Its log records how
+ *     splits have narrowed it
+ * @param members in an order that all replicas share; the first is the preferred leader
+ * @param localSchema present if the table has local secondary indexes, which never change; see
+ *     {@link TableSchema#local}. The range then never divides an item collection, because index
+ *     entries are stored with their items and a collection has one size
  */
 public record ReplicaDescriptor(
         GroupId group,
@@ -38,7 +37,7 @@ public record ReplicaDescriptor(
         return new ReplicaDescriptor(group, tableId, other, members, localSchema);
     }
 
-    /** Of a partition that has no local secondary indexes to keep. */
+    /** Describes a partition without local secondary indexes. */
     public ReplicaDescriptor(GroupId group, long tableId, KeyRange range, List<Member> members) {
         this(group, tableId, range, members, Optional.empty());
     }

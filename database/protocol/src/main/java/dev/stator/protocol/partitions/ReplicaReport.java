@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node says of one of its replicas at the moment when it is asked.
+ * The current state of a replica, as its node reports it.
  *
  * @param leaderBallot in which the replica leads or follows; NONE where it knows no leader
  * @param leading present where the replica leads and holds a lease
@@ -17,7 +17,7 @@ import java.util.Optional;
 public record ReplicaReport(
         GroupId group, Content content, Ballot leaderBallot, Optional<Leading> leading) {
 
-    /** What a replica has of its items. */
+    /** The state of a replica's items. */
     public enum Content {
         @Tag(0)
         INTACT,

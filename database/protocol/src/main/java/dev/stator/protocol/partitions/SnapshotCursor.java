@@ -7,16 +7,16 @@ import dev.stator.protocol.store.StorePosition;
 import java.util.Arrays;
 
 /**
- * How far a snapshot has come: the receiver's rows below a store key are exactly those of the
- * partition at an LSN. That says nothing of who sent them, so any leader can go on from here.
+ * The progress of a snapshot: the receiver's rows below a store key equal the partition's at an
+ * LSN. This does not depend on the sender, so any leader can resume from here.
  *
- * @param state of the partition at that LSN
+ * @param state the partition's state at that LSN
  */
 public record SnapshotCursor(byte[] key, long lsn, byte[] state) {
-    /** Nothing has come. */
+    /** The cursor before the first chunk. */
     public static final SnapshotCursor START = new SnapshotCursor(new byte[0], 0, new byte[0]);
 
-    /** Nothing has come, and the receiver has all items of an earlier LSN. */
+    /** Returns the start cursor of a receiver that still has all items at an earlier LSN. */
     public static SnapshotCursor startOver(long heldLsn) {
         return new SnapshotCursor(START.key, heldLsn, START.state);
     }
@@ -41,7 +41,7 @@ public record SnapshotCursor(byte[] key, long lsn, byte[] state) {
                 reader.readByteArray(), reader.readVarint(), reader.readByteArray());
     }
 
-    /** The state follows from the LSN. */
+    /** Ignores the state, which follows from the LSN. */
     @Override
     public boolean equals(Object other) {
         return other instanceof SnapshotCursor that
@@ -55,8 +55,8 @@ public record SnapshotCursor(byte[] key, long lsn, byte[] state) {
     }
 
     /**
-     * The position of a store that has a snapshot up to here. Where the key is too long to be kept,
-     * a start finds nothing to go on from.
+     * Returns the store position that records this cursor. If the key is too long to store, the
+     * snapshot cannot resume after a restart.
      */
     public StorePosition asPosition() {
         BinaryWriter writer = new BinaryWriter();
@@ -67,7 +67,7 @@ public record SnapshotCursor(byte[] key, long lsn, byte[] state) {
                 : new StorePosition(0, writer.toByteArray());
     }
 
-    /** How much of a snapshot a store has. */
+    /** Returns the cursor that a store position records. */
     public static SnapshotCursor at(StorePosition position) {
         byte[] state = position.state();
         int from = StorePosition.NO_STORE.state().length;

@@ -6,7 +6,7 @@ import dev.stator.replication.GroupId;
 import java.util.Optional;
 
 /**
- * What one replica has served lately, and what follows from that.
+ * A replica's recent request rates, and whether its partition should split.
  *
  * @param key where to split, if a split is wanted
  */
@@ -16,11 +16,11 @@ public record SplitFinding(
         long writesPerSecond,
         SplitVerdict verdict,
         Optional<PlacementKey> key) {
-    /** A write counts for so many reads, as in what a partition of the service serves. */
+    /** A write counts as this many reads, as in DynamoDB's limits for a partition. */
     public static final int WRITE_WEIGHT =
             InitialPartitions.READ_UNITS_EACH / InitialPartitions.WRITE_UNITS_EACH;
 
-    /** In reads a second. */
+    /** Returns the weighted load, in reads a second. */
     public long load() {
         return readsPerSecond + WRITE_WEIGHT * writesPerSecond;
     }

@@ -2,7 +2,7 @@ package dev.stator.protocol.partitions;
 
 import dev.stator.generator.Tag;
 
-/** What follows for a partition from its requests, or from its size. */
+/** Whether a partition should split, judged by its requests or its size. */
 public enum SplitVerdict {
     /** It is not hot, or not for long enough. */
     @Tag(0)

@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one node reaches the others at one moment. It never changes, so any thread may use it.
+ * A snapshot of how one node reaches the others. It is immutable, so any thread may use it.
  *
  * @param relays the relay for each node whose direct link is broken. Never iterated
  * @param unreachable the nodes that answer over no path. Never iterated
@@ -47,8 +47,8 @@ public record Paths(Map<NodeId, NodeId> relays, Set<NodeId> unreachable, int lev
     }
 
     /**
-     * Returns whether a router is to be told at once that its message did not leave. It can then
-     * ask another node, which it cannot after a write has got no answer.
+     * Returns whether a router should learn at once that its message did not leave. It can then ask
+     * another node, which it cannot after a write has got no answer.
      */
     public boolean refuses(Envelope envelope) {
         return isUnreachable(envelope.to().node())
@@ -73,7 +73,10 @@ public record Paths(Map<NodeId, NodeId> relays, Set<NodeId> unreachable, int lev
                 : routed;
     }
 
-    /** Returns what tells the sender that a relay could not pass its envelope on; else null. */
+    /**
+     * Returns the notice to the sender that a relay could not forward its envelope, or null for any
+     * other message.
+     */
     public static @Nullable Envelope returned(Envelope undelivered) {
         return undelivered.message() instanceof RelayMessage.RelayedFrom(var sender, var content)
                 ? between(undelivered.from().node(), sender, new RelayMessage.NotRelayed(content))
@@ -81,8 +84,8 @@ public record Paths(Map<NodeId, NodeId> relays, Set<NodeId> unreachable, int lev
     }
 
     /**
-     * What members of a group say to each other is never relayed. A vote or a lease counts only
-     * from a run of a node that the receiver has admitted itself.
+     * Messages between the members of a group are never relayed. A vote or a lease counts only from
+     * an incarnation that the receiver has admitted itself.
      */
     static boolean mayBeRelayed(Envelope envelope) {
         boolean isBetweenShards =

@@ -8,30 +8,40 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * DIRECT       the direct link works
- * RELAYED      a relay works, and the direct link does not, flickers or is slow
+ * RELAYED      a relay works, and the direct link does not, flaps or is slow
  * UNREACHABLE  neither works, as at first
  * </pre>
  *
- * <p>A relay can name any sender, so relayed messages count only while the direct link is in doubt.
+ * <p>A relay can name any sender, so relayed messages count only while the direct link is suspect.
  * The node sends through a relay only while its probes are answered over it. Those answers end
  * {@link #LOST_TICKS} before its messages are dropped.
  *
  * <p>Time is counted in ticks of this process. So its own pause is one tick, and fails no path.
  */
 final class PeerPath {
-    /** A heartbeat's answer is overdue. */
+    /** After this many ticks a heartbeat's answer is overdue, and probes begin. */
     static final int PROBE_TICKS = 4;
 
-    /** The first probe has had the time of the longest round trip between two zones. */
+    /**
+     * After this many ticks a path has failed. The first probe has then had the longest round trip
+     * between two zones.
+     */
     static final int FAILED_TICKS = 6;
 
-    /** A round trip of a lease. A request needs several, and has five seconds. */
+    /**
+     * A round trip of one lease duration is too slow, because a request needs several within five
+     * seconds.
+     */
     static final int SLOW_TICKS = 10;
 
-    /** After somewhat more than a lease, nobody waits for answers over a failed path any more. */
+    /**
+     * After somewhat more than a lease, no caller waits for answers over a failed path any more.
+     */
     static final int LOST_TICKS = 12;
 
-    /** A link that heals twice within this time flickers, and is avoided for as long again. */
+    /**
+     * A link that recovers twice within this time is flapping, and is avoided for as long again.
+     */
     static final int STEADY_TICKS = 100;
 
     private static final int PROBE_EVERY_TICKS = 2;
@@ -41,7 +51,7 @@ final class PeerPath {
         private final @Nullable NodeId relay;
         private long answeredTick;
 
-        /** From a late answer to a probe until one that is in time. */
+        /** Is set by a late answer to a probe, and cleared by a timely one. */
         private boolean isSlow;
 
         Route(@Nullable NodeId relay, long tick) {
@@ -60,16 +70,16 @@ final class PeerPath {
     /** Null while the node is unreachable. */
     private @Nullable Route chosen;
 
-    /** The way that failed while it was chosen, until it answers or is given up. */
+    /** The route that failed while it was chosen, until it answers or is given up. */
     private @Nullable Route failed;
 
-    /** The first tick since which nothing was sent over the failed way. */
+    /** The first tick since which nothing was sent over the failed route. */
     private long leftTick;
 
     /** The last tick at which the direct link's answer was overdue, or the link was slow. */
     private long overdueTick;
 
-    /** Whether this node has refused the run that has greeted it last. */
+    /** Whether this node has refused the other node's latest handshake. */
     private boolean isRefused;
 
     /** Whether a relay has answered while the direct link's answer is overdue. */
@@ -90,7 +100,7 @@ final class PeerPath {
 
     /**
      * @param relay null if the answer came directly
-     * @param sentTick may be of an earlier run of this process
+     * @param sentTick may be of an earlier incarnation
      */
     void probeAnswered(@Nullable NodeId relay, long sentTick, long tick) {
         boolean isInTime = sentTick <= tick && sentTick > tick - SLOW_TICKS;
@@ -158,7 +168,7 @@ final class PeerPath {
     /** Chooses the path by the answers so far, and returns whether it is another one. */
     boolean choose(long tick) {
         Route before = chosen;
-        // After so long a silence, the answers to heartbeats may be as old.
+        // After so long without an answer, the next answers to heartbeats may be equally old.
         direct.isSlow |= tick - direct.answeredTick >= SLOW_TICKS;
         if (isOverdue(tick) || direct.isSlow) {
             overdueTick = tick;
@@ -211,7 +221,7 @@ final class PeerPath {
         return relayed != null && relayed.works(tick) && !relayed.isSlow;
     }
 
-    /** Returns how many relays were tried since the direct link was well, and counts another. */
+    /** Returns how many relays were tried since the direct link last worked, and counts another. */
     int tryRelay() {
         return relaysTried++;
     }

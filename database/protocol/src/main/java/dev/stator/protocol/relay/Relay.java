@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  * Keeps the {@link Paths} of one process to the other nodes, and relays their messages.
  *
  * <p>The answers to the shards' heartbeats show that a link works in both directions. When they
- * stay out, the process probes the node directly and through one other node after the other. The
- * first one that brings an answer is the relay. The node at the other end misses its answers too,
- * and finds its own relay. The probes also show if the direct link is too slow.
+ * stop, the process probes the node directly and through one other node after the other. The first
+ * one that brings an answer is the relay. The node at the other end misses its answers too, and
+ * finds its own relay. The probes also show if the direct link is too slow.
  *
  * <p>A message is sent once, over one path, and passes one relay at most. So it can be lost or
- * overtaken, but never repeated. Below {@link FeatureLevel#RELAYS} all paths are direct, and
- * nothing relayed is taken.
+ * overtaken, but never duplicated. Below {@link FeatureLevel#RELAYS} all paths are direct, and
+ * nothing relayed is accepted.
  *
  * <p>A relayed message is dropped unless its sender and its relay are two other nodes of the
- * cluster, the direct link to the sender is in doubt, and this node has not refused the sender.
+ * cluster, the direct link to the sender is suspect, and this node has not refused the sender.
  *
  * <p>One thread at a time may use it.
  */
@@ -79,7 +79,6 @@ public final class Relay {
         return paths;
     }
 
-    /** The cluster has these nodes from now on. */
     public void setNodes(List<ClusterNode> nodes) {
         zones.clear();
         for (ClusterNode node : nodes) {
@@ -92,7 +91,10 @@ public final class Relay {
         publish();
     }
 
-    /** A run of a node has greeted this one. After a refusal, no relay speaks for that node. */
+    /**
+     * Records the result of a node's handshake. After a refusal, relayed messages from that node
+     * are dropped.
+     */
     public void onHandshake(NodeId node, boolean isAdmitted) {
         PeerPath path = peers.get(node);
         if (path != null) {
@@ -119,7 +121,7 @@ public final class Relay {
             return envelope;
         }
         if (level < FeatureLevel.RELAYS) {
-            return null; // No time is counted yet, so every link would seem to be in doubt.
+            return null; // No time is counted yet, so every link would seem suspect.
         }
         switch (message) {
             case RelayMessage.Probe probe -> answerProbe(from, null, probe);
@@ -162,13 +164,16 @@ public final class Relay {
         return !one.equals(another) && peers.containsKey(one) && peers.containsKey(another);
     }
 
-    /** Returns the path to a node if the relay's word about that node counts now; else null. */
+    /**
+     * Returns the path to a node if this relay's messages about it are accepted now; otherwise
+     * null.
+     */
     private @Nullable PeerPath suspectPath(NodeId node, NodeId relay) {
         PeerPath path = areOtherNodes(node, relay) ? peers.get(node) : null;
         return path != null && path.acceptsRelayed(tick) ? path : null;
     }
 
-    /** Only routers act on a loss. The other roles repeat what stays unanswered. */
+    /** Only routers act on a loss. The other roles retry what stays unanswered. */
     private void onNotRelayed(NodeId relay, Envelope envelope) {
         if (!envelope.from().node().equals(self)) {
             throw new MalformedEncodingException("a returned message is of another node");

@@ -5,10 +5,12 @@ import java.util.Deque;
 import java.util.PriorityQueue;
 
 /**
- * What a state machine has still to do: at once, after the current step, so that nobody is called
- * back from within a call; and at a later time. Things of one time are done in the order in which
- * they were put down. Each event begins a turn with the time, and finishes it. Owned by the thread
- * of its state machine.
+ * The pending tasks and timers of a state machine. A task runs after the current step, so that no
+ * caller is called back from within its call. Tasks with the same due time run in the order in
+ * which they were added.
+ *
+ * <p>Each event is one <em>turn</em>, from {@link #begin} to {@link #finish}. The state machine's
+ * thread owns the queue.
  */
 public final class TaskQueue {
     private record Timer(long atNanos, long sequence, Runnable task) {}
@@ -36,23 +38,23 @@ public final class TaskQueue {
         }
     }
 
-    /** Does the task in this turn, after the current step. */
+    /** Runs the task in this turn, after the current step. */
     public void next(Runnable task) {
         next.add(task);
     }
 
-    /** Does the task in the first turn that begins after the delay. */
+    /** Runs the task in the first turn that begins after the delay. */
     public void after(long delayNanos, Runnable task) {
         timers.add(new Timer(nowNanos + delayNanos, sequence++, task));
     }
 
-    /** For how long nothing is to be done; {@link Long#MAX_VALUE} where nothing waits. */
+    /** Returns the time until the next timer, or {@link Long#MAX_VALUE} if there is none. */
     public long idleNanos(long now) {
         Timer timer = timers.peek();
         return timer == null ? Long.MAX_VALUE : Math.max(0, timer.atNanos - now);
     }
 
-    /** Ends a turn: does all that is due, and what comes of it. */
+    /** Ends a turn by running all due tasks, including those that they add. */
     public void finish() {
         while (true) {
             Timer timer = timers.peek();

@@ -1,4 +1,4 @@
-/** What a state machine has still to do: after the current step, and at later times. */
+/** The pending tasks and timers of a state machine. */
 @NullMarked
 package dev.stator.protocol.scheduling;
 

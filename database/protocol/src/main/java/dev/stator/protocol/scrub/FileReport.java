@@ -3,9 +3,10 @@ package dev.stator.protocol.scrub;
 import java.util.List;
 
 /**
- * What a node tells of the scrub of its own files, such as the change log and the identity.
+ * A node's report on the scrub of its own files, such as the change log and the identity.
  *
- * @param checkedMillis when the last check in this run of the node began, or zero if none has ended
+ * @param checkedMillis when the last check in this incarnation of the node began, or zero if none
+ *     has ended
  * @param isRunning whether a check is under way or asked for
  * @param damaged the files that have failed the last check, relative to the data directory
  */

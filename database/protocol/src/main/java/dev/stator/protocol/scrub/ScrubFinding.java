@@ -34,11 +34,11 @@ public record ScrubFinding(
                             Kind.UNCONFIRMED,
                             Kind.CONTRADICTED));
 
-    /** The order is that of rising gravity. */
+    /** The kinds, in the order of rising severity. */
     public enum Kind {
         /** The store has failed a checksum, which has started a repair. It counts no rows. */
         UNREADABLE,
-        /** Rows differed from copies that agree. It counts the rows that were healed. */
+        /** Rows differed from copies that agree. It counts the rows that were repaired. */
         WRONG,
         /** Entries of a global index do not follow from the partition's items. */
         INDEX,
@@ -46,7 +46,7 @@ public record ScrubFinding(
         ARCHIVE,
         /** Items differ from copies that agree, and the archive could not be asked. */
         UNCONFIRMED,
-        /** Rows differ from copies that agree, and could not be healed. */
+        /** Rows differ from copies that agree, and could not be repaired. */
         UNHEALED,
         /** The replicas differ in the state that goes with their position. It counts no rows. */
         STATE,

@@ -8,9 +8,8 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 
 /**
- * What a leader and the members of its group say while they compare one range. Each member answers
- * from the view that it has opened at an entry of the scrub. The leader repeats a question until it
- * is answered.
+ * A message by which a leader and its members compare one range. Each member answers from the view
+ * that it has opened at an entry of the scrub. The leader retries a request until it is answered.
  */
 public sealed interface ScrubMessage {
     GroupId group();
@@ -35,7 +34,7 @@ public sealed interface ScrubMessage {
             implements ScrubMessage {}
 
     /**
-     * Says that the member has no copy at this LSN.
+     * Reports that the member has no copy at this LSN.
      *
      * @param isUnreadable whether it has one that fails a checksum
      */
@@ -43,7 +42,7 @@ public sealed interface ScrubMessage {
     record NoDigest(GroupId group, long lsn, boolean isUnreadable) implements ScrubMessage {}
 
     /**
-     * Tells a member to keep its rows of these keys as evidence, and then to replace the range from
+     * Asks a member to keep its rows of these keys as evidence, and then to replace the range from
      * the first to the last key by the rows of the source.
      */
     @Tag(value = 4, since = FeatureLevel.SCRUB)

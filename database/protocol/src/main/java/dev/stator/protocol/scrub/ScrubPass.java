@@ -36,7 +36,7 @@ public record ScrubPass(
                             ArchiveCoverage.GAP,
                             ArchiveCoverage.DAMAGED));
 
-    /** The part that the archive has in a pass. */
+    /** Whether a pass has compared the archive's copy, or why not. */
     public enum ArchiveCoverage {
         /** The partition is not archived. */
         NONE,
@@ -150,7 +150,7 @@ public record ScrubPass(
         Fields.writeList(writer, pass.coverage.copies, Fields::writeNode);
         Fields.writeList(writer, pass.coverage.missed, Fields::writeNode);
         writer.writeVarint(pass.coverage.indexes);
-        // One number, so that a pass without an archive has no byte for it.
+        // The two values share a varint, so a pass without an archive needs no extra byte.
         long archive = ARCHIVES.numberOf(pass.coverage.archive);
         writer.writeVarint(archive << ARCHIVE_SHIFT | pass.coverage.missedIndexes);
     }

@@ -3,9 +3,9 @@ package dev.stator.protocol.scrub;
 import dev.stator.replication.GroupId;
 
 /**
- * What one replica tells of its partition's scrub.
+ * One replica's report on its partition's scrub.
  *
- * @param lsn the last entry that the replica has taken; the highest one marks the newest report
+ * @param lsn the last entry that the replica has applied; the highest one marks the newest report
  * @param ageMillis the time since the last verification; without one, since the scrub first knew
  *     the partition
  */

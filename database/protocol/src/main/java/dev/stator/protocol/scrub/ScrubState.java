@@ -80,15 +80,15 @@ public record ScrubState(
         return new ScrubState(sinceMillis, verifiedMillis, ended, Optional.of(pass), findings);
     }
 
-    /** Returns whether the finding's pass has found the like already. */
+    /** Returns whether the same pass already has a finding of this kind and node. */
     public boolean has(ScrubFinding finding) {
         return findings.stream()
                 .anyMatch(known -> known.isLike(finding) && known.pass() == finding.pass());
     }
 
     /**
-     * Adds a finding to the like of its pass, or replaces the like of an earlier pass. Beyond the
-     * bound, open findings stay before others, and later ones before earlier ones.
+     * Adds a finding. One of the same kind and node is merged with it if it is from the same pass,
+     * and is otherwise replaced. At the bound, open findings are kept first, and then recent ones.
      */
     public ScrubState with(ScrubFinding finding) {
         List<ScrubFinding> all = new ArrayList<>();

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What applying a stretch of one group's log does to the store, all of it or nothing, together with
- * the position reached. The range deletes take effect first, then the writes in their order, so
- * that one batch can replace the content of a range.
+ * An atomic write to the store: the effects of a range of one group's log, and the position
+ * reached. The range deletes take effect first, then the writes in their order, so that one batch
+ * can replace the content of a range.
  *
  * @param groupId the replication group
  * @param appliedLsn the last LSN of the group's log that this batch contains, or {@link
@@ -64,7 +64,7 @@ public record StoreBatch(
                 0);
     }
 
-    /** The same, and its entry is kept. */
+    /** Returns this batch with an entry for the change log. */
     public StoreBatch logging(LogEntry entry) {
         return new StoreBatch(
                 groupId,
@@ -77,7 +77,7 @@ public record StoreBatch(
                 entryBytes);
     }
 
-    /** The same with the first batch of a child. */
+    /** Returns this batch with the first batch of a split's child. */
     public StoreBatch splitting(StoreBatch first) {
         return new StoreBatch(
                 groupId,
@@ -90,7 +90,10 @@ public record StoreBatch(
                 entryBytes);
     }
 
-    /** The same where the node is not to have the child: these ranges of it go. */
+    /**
+     * Returns this batch for a node that does not host the child, so that the child's ranges are
+     * deleted.
+     */
     public StoreBatch withoutChild(List<RangeDelete> childRanges) {
         return new StoreBatch(
                 groupId,

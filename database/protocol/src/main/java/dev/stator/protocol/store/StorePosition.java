@@ -7,12 +7,12 @@ import java.util.List;
 /**
  * How far a store has applied a group's log.
  *
- * @param state as written with the batch that got there; nobody changes it
+ * @param state the state of the last applied batch, which must not be modified
  */
 public record StorePosition(long appliedLsn, byte[] state) {
     public static final StorePosition NONE = new StorePosition(0, new byte[0]);
 
-    /** Of a replica whose content is void until a snapshot is whole. */
+    /** The position of a replica that has no valid items until a snapshot is complete. */
     public static final StorePosition NO_STORE = new StorePosition(0, new byte[] {(byte) 0xFF});
 
     /** The batch that makes a group's position {@link #NO_STORE}. */

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * The keys from {@code from} (included) to {@code to} (excluded), ordered as unsigned bytes with
- * the shorter prefix first. The arrays belong to the range: nobody changes them afterwards.
+ * the shorter prefix first. The arrays belong to the range, and must not be modified.
  */
 public record StoreRange(byte[] from, byte[] to) {
 
@@ -49,7 +49,7 @@ public record StoreRange(byte[] from, byte[] to) {
                 && !other.isEmpty();
     }
 
-    /** Its keys below that one, if it has any. */
+    /** Returns the part below the key, if there is one. */
     public Optional<StoreRange> below(byte[] key) {
         return Arrays.compareUnsigned(key, from) <= 0
                 ? Optional.empty()
@@ -57,7 +57,7 @@ public record StoreRange(byte[] from, byte[] to) {
                         Arrays.compareUnsigned(key, to) < 0 ? new StoreRange(from, key) : this);
     }
 
-    /** Its keys from that one on, if it has any. */
+    /** Returns the part from the key on, if there is one. */
     public Optional<StoreRange> notBelow(byte[] key) {
         return Arrays.compareUnsigned(key, to) >= 0
                 ? Optional.empty()

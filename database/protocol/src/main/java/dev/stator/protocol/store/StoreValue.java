@@ -3,9 +3,9 @@ package dev.stator.protocol.store;
 import java.util.Arrays;
 
 /**
- * The bytes that a key has in a store: a stretch of an array that may hold more. So the image of an
- * item can stay where it came, in the command of a log entry, rather than be copied by each
- * replica. Whoever keeps it keeps the whole array; nobody changes that.
+ * A value of the store, as a range of a possibly larger array. So an item's image can stay in its
+ * log entry, and no replica copies it. A reference to the value keeps the whole array in memory.
+ * The array must not be modified.
  */
 public record StoreValue(byte[] array, int from, int length) {
 
@@ -16,7 +16,7 @@ public record StoreValue(byte[] array, int from, int length) {
         }
     }
 
-    /** The whole of an array. */
+    /** Wraps a whole array. */
     public static StoreValue of(byte[] array) {
         return new StoreValue(array, 0, array.length);
     }
@@ -26,7 +26,9 @@ public record StoreValue(byte[] array, int from, int length) {
         return from + length;
     }
 
-    /** The bytes by themselves; copied where the array holds more. Never to be changed. */
+    /**
+     * Returns the bytes, which are copied only if the array is larger. They must not be modified.
+     */
     public byte[] toArray() {
         return length == array.length ? array : Arrays.copyOfRange(array, from, to());
     }

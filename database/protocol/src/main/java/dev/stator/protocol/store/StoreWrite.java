@@ -2,12 +2,12 @@ package dev.stator.protocol.store;
 
 import java.util.List;
 
-/** One change of one item. The arrays belong to the write: nobody changes them afterwards. */
+/** One change of one item. The arrays belong to the write, and must not be modified. */
 public sealed interface StoreWrite {
 
     byte[] key();
 
-    /** Of key and value. */
+    /** Returns the size of key and value. */
     default int sizeBytes() {
         return key().length + (this instanceof Put put ? put.value().length() : 0);
     }

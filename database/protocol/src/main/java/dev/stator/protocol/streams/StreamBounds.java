@@ -11,7 +11,9 @@ package dev.stator.protocol.streams;
 public record StreamBounds(String label, long sinceLsn, long untilLsn) {
     public static final long OPEN = Long.MAX_VALUE;
 
-    /** Of a stream that ended where its partition could not tell: all entries that there are. */
+    /**
+     * The end of a stream whose partition could not report its last LSN. It includes all entries.
+     */
     public static final long UNKNOWN_END = OPEN - 1;
 
     public boolean isOpen() {

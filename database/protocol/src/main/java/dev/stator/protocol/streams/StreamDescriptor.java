@@ -13,14 +13,14 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * A stream of a table, or of one that is no more.
+ * The stream of an existing or deleted table.
  *
- * @param table as it is or was, with the partitions that the shards of the stream are of, or
- *     {@linkplain #narrowedTo some of them}
- * @param stream as it was made; not enabled once it was disabled, or the table deleted
+ * @param table has the partitions of the stream's shards, or {@linkplain #narrowedTo some of them}
+ * @param stream its settings at creation; no longer enabled once it is disabled or the table is
+ *     deleted
  * @param createdAtMillis since 1970
- * @param bounds of the shards of each partition, in their order; empty until all partitions know
- *     the stream
+ * @param bounds the shards of each partition, in the order of the partitions; empty until all of
+ *     them know the stream
  */
 public record StreamDescriptor(
         TableDescriptor table,
@@ -37,7 +37,7 @@ public record StreamDescriptor(
         }
     }
 
-    /** What one partition adds to the stream; empty where that is none of the table's. */
+    /** Returns a partition with its shards, or empty if the table has no such partition. */
     public Optional<Part> find(long groupId) {
         for (int i = 0; i < bounds.size(); i++) {
             PartitionDescriptor partition = table.partitions().get(i);
@@ -58,7 +58,7 @@ public record StreamDescriptor(
     }
 
     /**
-     * The same with the partitions that the chosen shards are of, and with one more that shows
+     * Returns this stream with only the partitions of the chosen shards, and one more that shows
      * whether any shard is open.
      */
     public StreamDescriptor narrowedTo(StreamShardChoice choice) {

@@ -6,7 +6,7 @@ import dev.stator.protocol.encoding.Fields;
 import dev.stator.protocol.items.ItemChange;
 import dev.stator.protocol.items.VersionFields;
 
-/** What log entries and the answers of partitions say of streams. */
+/** Encodes stream bounds and stream records, for log entries and the answers of partitions. */
 public final class StreamFields {
     private StreamFields() {}
 

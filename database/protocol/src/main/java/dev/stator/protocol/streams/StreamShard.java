@@ -3,12 +3,12 @@ package dev.stator.protocol.streams;
 import java.util.Optional;
 
 /**
- * A shard of a stream: what one partition of the table adds to it for a while.
+ * The stream records of one partition in a range of its log.
  *
- * @param parent the shard that it goes on from; two may go on from one
- * @param sinceLsn entries of the partition's log above this one
- * @param untilLsn up to this one; as in {@link StreamBounds}
- * @param isLast whether no shard goes on from this one
+ * @param parent the preceding shard, which may have two children
+ * @param sinceLsn the exclusive start
+ * @param untilLsn the inclusive end, as in {@link StreamBounds}
+ * @param isLast whether the shard has no child
  */
 public record StreamShard(
         StreamShardName name,

@@ -23,7 +23,7 @@ public record StreamShardSequence(
     public StreamShardSequence {
         openings = List.copyOf(openings);
         if (openings.isEmpty() && untilLsn != 0) {
-            throw new IllegalArgumentException("a line without a shard");
+            throw new IllegalArgumentException("a sequence without a shard");
         }
     }
 
@@ -35,7 +35,7 @@ public record StreamShardSequence(
      */
     public record Opening(long sinceLsn, long atMillis) {}
 
-    /** Returns the line of a partition that has reported its first shard. */
+    /** Returns the sequence of a partition that has reported its first shard. */
     public static StreamShardSequence first(StreamBounds reported, long atMillis) {
         return new StreamShardSequence(
                 Optional.empty(),
@@ -53,13 +53,16 @@ public record StreamShardSequence(
     }
 
     /**
-     * Returns whether the line has only the first shard of a stream that was created at this time.
+     * Returns whether the sequence has only the first shard of a stream that was created at this
+     * time.
      */
     public boolean hasOnlyFirstShard(long atMillis) {
         return origin.isEmpty() && openings.size() == 1 && last().atMillis() == atMillis;
     }
 
-    /** Returns the line after the partition has reported its last shard, which may be a new one. */
+    /**
+     * Returns the sequence after the partition has reported its last shard, which may be a new one.
+     */
     public StreamShardSequence with(StreamBounds reported, long nowMillis) {
         List<Opening> all = new ArrayList<>(openings);
         if (reported.sinceLsn() > last().sinceLsn()) {
@@ -69,7 +72,8 @@ public record StreamShardSequence(
     }
 
     /**
-     * Returns the line of a split's child. This line's last shard must have begun with the split.
+     * Returns the sequence of a split's child. This sequence's last shard must have begun with the
+     * split.
      */
     public StreamShardSequence branch(long parentGroupId) {
         Opening ended = openings.get(openings.size() - 2);
@@ -79,7 +83,7 @@ public record StreamShardSequence(
                 untilLsn);
     }
 
-    /** Returns the line without the shards that ended at or before this time, since 1970. */
+    /** Returns the sequence without the shards that ended at or before this time, since 1970. */
     public StreamShardSequence withoutEnded(long groupId, long atMillis) {
         int ended = 0;
         while (ended + 1 < openings.size() && openings.get(ended + 1).atMillis() <= atMillis) {

@@ -1,7 +1,7 @@
 package dev.stator.protocol.tables;
 
 /**
- * How much there is of items, or of the entries of an index.
+ * The number and size of items, or of the entries of an index.
  *
  * @param sizeBytes as the size of an item counts (API reference, TableDescription)
  */
@@ -12,7 +12,7 @@ public record Contents(long itemCount, long sizeBytes) {
         return new Contents(itemCount + other.itemCount, sizeBytes + other.sizeBytes);
     }
 
-    /** With one more. */
+    /** Returns the totals with one more item. */
     public Contents plusOne(long itemSizeBytes) {
         return new Contents(itemCount + 1, sizeBytes + itemSizeBytes);
     }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/** What may be changed about a table; a request changes one kind of thing at a time. */
+/** A change of a table. A request changes one kind of setting at a time. */
 public sealed interface TableChange {
 
     /**
@@ -34,9 +34,9 @@ public sealed interface TableChange {
             implements ThroughputChange {}
 
     /**
-     * What can be served at once, which only rises. Units of 0 leave what there is.
+     * Raises the warm throughput. Zero units keep the current value.
      *
-     * @param indexes what is wanted of indexes, by their names
+     * @param indexes the new values by index name
      */
     @Tag(value = 7, since = FeatureLevel.FIRST)
     record WarmCapacity(
@@ -62,7 +62,7 @@ public sealed interface TableChange {
     record StorageClass(TableClass tableClass) implements TableChange {}
 
     /**
-     * Enables a stream, or disables that which there is.
+     * Enables a stream, or disables the current one.
      *
      * @param viewType empty to disable it
      */
@@ -70,9 +70,9 @@ public sealed interface TableChange {
     record StreamSetting(Optional<StreamViewType> viewType) implements TableChange {}
 
     /**
-     * Lets items expire, or no more.
+     * Enables or disables time to live.
      *
-     * @param attributeName that holds the time
+     * @param attributeName the attribute with the expiry time
      */
     @Tag(value = 12, since = FeatureLevel.STREAMS)
     record ExpirySetting(boolean enabled, String attributeName) implements TableChange {}
@@ -89,7 +89,7 @@ public sealed interface TableChange {
      * Another key for the encryption at rest.
      *
      * @param keyArn empty for the service's own
-     * @param isNamedByArn whether the request said it so, and not by an alias or by nothing
+     * @param isNamedByArn whether the request gave the ARN, rather than an alias or no key
      */
     @Tag(value = 10, since = FeatureLevel.FIRST)
     record EncryptionKey(Optional<String> keyArn, boolean isNamedByArn) implements TableChange {}
@@ -111,7 +111,7 @@ public sealed interface TableChange {
     @Tag(value = 33, since = FeatureLevel.VECTOR_INDEXES)
     record DropVectorIndex(String indexName) implements IndexChange {}
 
-    /** An index is made or dropped, and the mode or the throughput of others changes with it. */
+    /** An index is created or dropped, and the mode or the throughput of others changes with it. */
     @Tag(value = 9, since = FeatureLevel.FIRST)
     record IndexAndMore(IndexChange index, ThroughputChange more) implements TableChange {}
 
@@ -120,10 +120,10 @@ public sealed interface TableChange {
      */
     sealed interface Immediate extends TableChange {}
 
-    /** What is made or dropped while the table is in use, one at a time. */
+    /** Creates or drops an index while the table is in use, one at a time. */
     sealed interface IndexChange extends TableChange {}
 
-    /** What may change together with that. */
+    /** A change of throughput, which may accompany an {@link IndexChange}. */
     sealed interface ThroughputChange extends TableChange {}
 
     /** Sets tags and removes tags; a table has fifty at most. */

@@ -28,8 +28,8 @@ public record Consumption(
     /**
      * The units of reads, or of writes.
      *
-     * @param provisioned a second; zero on demand
-     * @param burst what is left for bursts; negative where admission has told nothing
+     * @param provisioned the units a second; zero on demand
+     * @param burst what is left for bursts; negative if admission control has not reported it
      */
     public record Units(
             double consumed,

@@ -29,7 +29,7 @@ public record ThrottlingSetting(
         int doublingSeconds,
         Quotas quotas,
         SequencedMap<String, Quotas> accountQuotas) {
-    /** The values of the service. */
+    /** DynamoDB's values. */
     public static final ThrottlingSetting DEFAULT =
             new ThrottlingSetting(
                     0,

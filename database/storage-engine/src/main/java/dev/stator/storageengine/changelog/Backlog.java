@@ -14,19 +14,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The entries that members of a node's groups and global indexes lack, and that the logs in memory
- * have no room for: files like those of the streams' {@link ChangeLog}, under the same budget. They
- * are files apart since they go after an hour, and before any of a stream does.
+ * Stores truncated log entries that a lagging member or a global index still lacks. It uses files
+ * like those of the streams' {@link ChangeLog}, under the same budget. Its files are separate
+ * because they are deleted after an hour, and before any file of a stream.
  *
- * <p>A member that finds a gap gets a snapshot, and an index is repaired. So all files go where one
- * cannot be written, or the disk is full, and the node goes on.
+ * <p>The backlog is expendable: a member that finds a gap gets a snapshot, and an index is
+ * repaired. So if a write fails or the disk is full, all files are deleted and the node continues.
  *
- * <p>Entries are kept and read by any thread; {@link #cleanUp} and {@link #close} have one owner.
+ * <p>Any thread may add and read entries. One thread calls {@link #cleanUp} and {@link #close}.
  */
 public final class Backlog implements AutoCloseable {
     /**
-     * Of entries that wait in memory for the next {@link #cleanUp}. They come out of the logs, all
-     * of which may be cut at once; and these are cut no further than the store has flushed.
+     * The most bytes of entries that wait in memory for the next {@link #cleanUp}. All logs may be
+     * truncated at once, but no further than the store has flushed.
      */
     static final long UNFLUSHED_BYTES_MAX = 2 * Limits.DEFAULT.allLogsBytes();
 
@@ -37,7 +37,7 @@ public final class Backlog implements AutoCloseable {
     private final Consumer<String> onLoss;
     private final AtomicLong unflushedBytes = new AtomicLong();
 
-    /** What the budget had left at the last {@link #cleanUp}. */
+    /** The unused budget at the last {@link #cleanUp}. */
     private volatile long availableBytes;
 
     private Backlog(ChangeLog files, ChangeLog streams, Consumer<String> onLoss) {
@@ -48,10 +48,10 @@ public final class Backlog implements AutoCloseable {
     }
 
     /**
-     * Opens it in a directory of its own, which may be empty.
+     * Opens the backlog in its own directory, which may be empty.
      *
-     * @param streams the node's other files, which have the first claim to the budget
-     * @param onLoss told in words what is damaged or cannot be written; from any thread
+     * @param streams the node's change log, which has priority for the budget
+     * @param onLoss receives a message about damage or a failed write, on any thread
      */
     public static Backlog open(Disk disk, ChangeLog streams, Consumer<String> onLoss)
             throws IOException {
@@ -63,7 +63,8 @@ public final class Backlog implements AutoCloseable {
                         keptMillis,
                         Long.MAX_VALUE);
         UUID node = streams.node();
-        // No record of one series has the checksum of a record of the other.
+        // The checksums cover another id, so no record of the backlog is valid in the change log,
+        // or the reverse.
         UUID series = new UUID(~node.getMostSignificantBits(), node.getLeastSignificantBits());
         for (String name : disk.list()) {
             // Whatever cannot be read as a backlog is deleted below. Only its own entries are
@@ -88,7 +89,7 @@ public final class Backlog implements AutoCloseable {
         return new Backlog(files, streams, onLoss);
     }
 
-    /** Takes entries of a group, in their order; false, and none is taken, without room. */
+    /** Adds a group's entries in order. Returns false, and adds none, if they do not fit. */
     public boolean keep(GroupId group, List<LogEntry> entries, long nowMillis) {
         long bytes = LogEntry.sizeBytes(entries);
         if (unflushedBytes.get() + bytes > Math.min(availableBytes, UNFLUSHED_BYTES_MAX)) {
@@ -103,7 +104,7 @@ public final class Backlog implements AutoCloseable {
         return files.buffer().knows(group.value());
     }
 
-    /** Reads what there is of a group behind one LSN and up to another. */
+    /** Reads a group's entries after one LSN and up to another. */
     public void read(GroupId group, long afterLsn, long toLsn, ChangeVisitor visitor) {
         try {
             files.read(group, afterLsn, toLsn, visitor);
@@ -117,17 +118,17 @@ public final class Backlog implements AutoCloseable {
     }
 
     /**
-     * Writes what was taken, and deletes what is old or beyond the budget.
+     * Writes the added entries, and deletes files that are old or beyond the budget.
      *
-     * @param spareBytes what the disk has free beyond the room that it keeps for log and store;
-     *     below zero where it is full
-     * @throws IOException where files cannot even be deleted
+     * @param spareBytes the disk's free space beyond what it keeps for the WAL and the store;
+     *     negative if it is full
+     * @throws IOException if files cannot even be deleted
      */
     public void cleanUp(long nowMillis, long spareBytes) throws IOException {
         write(spareBytes, OptionalLong.of(nowMillis));
     }
 
-    /** Writes what was taken, as {@link #cleanUp} does, and needs no room for sealing a file. */
+    /** Writes the added entries as {@link #cleanUp} does, but needs no space for sealing a file. */
     public void flush(long spareBytes) throws IOException {
         if (!files.isFlushed()) {
             write(spareBytes, OptionalLong.empty());
@@ -136,7 +137,7 @@ public final class Backlog implements AutoCloseable {
 
     private void write(long spareBytes, OptionalLong cleanUpAtMillis) throws IOException {
         long flushedBytes = unflushedBytes.get();
-        boolean diskIsFull = spareBytes < 2 * flushedBytes; // A file is sealed by a copy.
+        boolean diskIsFull = spareBytes < 2 * flushedBytes; // Sealing a file copies it.
         if (diskIsFull) {
             files.discard();
         } else {
@@ -155,12 +156,12 @@ public final class Backlog implements AutoCloseable {
         unflushedBytes.addAndGet(-flushedBytes);
     }
 
-    /** On disk. */
+    /** Returns the size on disk. */
     public long sizeBytes() {
         return files.sizeBytes();
     }
 
-    /** Writes what was taken, where it can; nobody may read any more. */
+    /** Writes the added entries if it can. No reads may follow. */
     @Override
     public void close() {
         try {

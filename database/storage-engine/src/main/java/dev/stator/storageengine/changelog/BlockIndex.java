@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Where a file has the blocks of each group: {@value #BLOCK_BYTES} bytes of memory for a block,
- * which holds entries of one group. Ordered by group, and within it by LSN. Immutable.
+ * An immutable index of a file's blocks, ordered by group and then by LSN. A block holds entries of
+ * one group, and takes {@value #BLOCK_BYTES} bytes of memory here.
  */
 final class BlockIndex {
     static final int BLOCK_BYTES = 32;
@@ -28,9 +28,9 @@ final class BlockIndex {
     /**
      * A block of a file.
      *
-     * @param afterLsn the LSN before its first entry: from there on it lacks nothing
-     * @param offset of its head
-     * @param length with its head
+     * @param afterLsn the LSN before its first entry; the block lacks no entry from there on
+     * @param offset the position of its head
+     * @param length its size, including the head
      */
     record Block(long group, long afterLsn, long lastLsn, long offset, int length) {}
 
@@ -86,12 +86,12 @@ final class BlockIndex {
         return blocks[number * LONGS];
     }
 
-    /** Whether the next block is of another group. */
+    /** Returns whether the next block is of another group. */
     boolean isLastOfGroup(int number) {
         return number + 1 == size() || group(number + 1) != group(number);
     }
 
-    /** Where the blocks of each group end. */
+    /** Returns the last LSN of each group. */
     SortedMap<Long, Long> lastLsns() {
         SortedMap<Long, Long> lsns = new TreeMap<>();
         for (int i = 0; i < size(); i++) {
@@ -102,7 +102,7 @@ final class BlockIndex {
         return lsns;
     }
 
-    /** The number of the group's first block that reaches beyond an LSN, or -1. */
+    /** Returns the number of the group's first block that reaches beyond an LSN, or -1. */
     int firstBeyond(long group, long lsn) {
         int low = 0;
         int high = size();
@@ -122,7 +122,7 @@ final class BlockIndex {
         return firstBeyond(group, Long.MIN_VALUE) >= 0;
     }
 
-    /** Whether there is a block that is more than a mark. */
+    /** Returns whether any block has entries, and is not only a gap marker. */
     boolean hasEntries() {
         for (int i = 0; i < size(); i++) {
             if (block(i).length() > RecordFormat.HEAD_BYTES) {
@@ -132,7 +132,7 @@ final class BlockIndex {
         return false;
     }
 
-    /** With the blocks of a later section of the same file. */
+    /** Returns an index that also has the blocks of a later section of the same file. */
     BlockIndex plus(BlockIndex later) {
         long[] all = new long[blocks.length + later.blocks.length];
         int mine = 0;

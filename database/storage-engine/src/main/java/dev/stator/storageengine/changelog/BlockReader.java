@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockReader {
     private BlockReader() {}
 
-    /** The entries, or the mark that the block stands for; null where it is damaged. */
+    /** Returns the block's entries or its gap marker, or null if the block is damaged. */
     static @Nullable List<ChangeLogEntry> read(DiskFile file, RecordFormat format, Block block)
             throws IOException {
         ByteBuffer bytes = ChangeFile.read(file, block.offset(), block.length());

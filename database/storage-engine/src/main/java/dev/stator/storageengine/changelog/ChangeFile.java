@@ -10,10 +10,10 @@ import java.nio.channels.ClosedChannelException;
 import java.util.UUID;
 
 /**
- * A file of the log and what is known of it. It begins with a {@link FileHeader}, which is marked
- * where the file is sealed.
+ * Describes a file of the change log. It begins with a {@link FileHeader}, whose flag is set if the
+ * file is sealed.
  *
- * @param sections how many it has; a sealed file has one
+ * @param sections the number of sections; a sealed file has one
  */
 record ChangeFile(
         Name name,
@@ -28,7 +28,7 @@ record ChangeFile(
     static final int FORMAT_VERSION = 1;
 
     /**
-     * A file that is sealed never changes; another one grows by sections.
+     * The name of a file. A sealed file never changes, and an open one grows by sections.
      *
      * @param repaired whether it is one of the {@link RepairedFiles}, all of which are sealed
      */
@@ -51,7 +51,7 @@ record ChangeFile(
             return file.endsWith(UNFINISHED_SUFFIX);
         }
 
-        /** Fails where no such file belongs to a change log. */
+        /** Parses a file name, and fails if it is not one of a change log. */
         static Name parse(String file) throws IOException {
             boolean repaired = file.endsWith(REPAIRED_SUFFIX);
             boolean sealed = repaired || file.endsWith(SEALED_SUFFIX);
@@ -66,7 +66,7 @@ record ChangeFile(
                     return name;
                 }
             } catch (NumberFormatException notANumber) {
-                // Said below.
+                // The exception below reports it.
             }
             throw new IOException(file + " is no file of a change log");
         }
@@ -88,7 +88,7 @@ record ChangeFile(
                     + suffix(sealed, repaired);
         }
 
-        /** The format of its records. */
+        /** Returns the format of its records. */
         RecordFormat format(UUID node) {
             return new RecordFormat(node, number << 1 | (sealed ? 1 : 0));
         }
@@ -109,8 +109,8 @@ record ChangeFile(
     }
 
     /**
-     * Fails where another version wrote the file. A damaged header fails nothing: every record says
-     * by its checksum where it belongs.
+     * Fails if another version wrote the file. A damaged header is no error, since each record's
+     * checksum shows where it belongs.
      */
     static void checkVersion(DiskFile file) throws IOException {
         FileHeader header = FileHeader.decode(read(file, 0, HEADER_BYTES));
@@ -119,7 +119,7 @@ record ChangeFile(
         }
     }
 
-    /** Returns whether the file's header is sound and names this node. */
+    /** Returns whether the file's header is intact and names this node. */
     static boolean isOf(UUID node, Disk disk, String name) {
         try (DiskFile file = disk.open(name)) {
             FileHeader header = FileHeader.decode(read(file, 0, HEADER_BYTES));
@@ -130,8 +130,8 @@ record ChangeFile(
     }
 
     /**
-     * Reads a part of a file. What the device cannot read, or the file lacks, is damage like any
-     * other: there are zeros in its place, which no checksum takes for what was written.
+     * Reads a range of a file. Bytes that are unreadable or missing are returned as zeros, so they
+     * fail their checksum like any other damage.
      */
     static ByteBuffer read(DiskFile file, long offset, int length) throws ClosedChannelException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
@@ -140,7 +140,7 @@ record ChangeFile(
     }
 
     /**
-     * Fills a whole buffer in the same way.
+     * Fills a buffer, with zeros for unreadable pages.
      *
      * @return whether all of it could be read
      */
@@ -167,7 +167,7 @@ record ChangeFile(
             file.read(target, offset);
             return true;
         } catch (ClosedChannelException e) {
-            throw e; // Of a reader that was stopped, which says nothing of the file.
+            throw e; // The reader was stopped, which is no sign of damage.
         } catch (IOException e) {
             return false;
         }

@@ -12,13 +12,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that readers see. One thread changes them; a reader opens a file under the lock, so
- * that nobody deletes it meanwhile, and reads without.
+ * The change log's files that readers see. One thread changes them. A reader opens a file under the
+ * lock, so that it is not deleted meanwhile, and reads it without the lock.
  */
 final class ChangeFiles {
     private final Disk disk;
 
-    /** From the oldest to the newest. */
+    /** The files, from the oldest to the newest. */
     private final List<ChangeFile> files = new ArrayList<>();
 
     ChangeFiles(Disk disk) {
@@ -31,7 +31,7 @@ final class ChangeFiles {
     record FileHandle(ChangeFile.Name name, DiskFile file) {}
 
     /**
-     * Finds the group's first block that reaches beyond an LSN; null where there is none.
+     * Finds the group's first block that reaches beyond an LSN; null if there is none.
      *
      * @param open the file that the reader has open; closed here if the block is in another one
      */
@@ -68,6 +68,8 @@ final class ChangeFiles {
     }
 
     /**
+     * Opens a file, or returns a {@link MissingFile} if it is gone.
+     *
      * @param isUncached see {@link Disk#openUncached}
      */
     synchronized DiskFile openKnown(ChangeFile.Name name, boolean isUncached) throws IOException {
@@ -88,12 +90,12 @@ final class ChangeFiles {
         synchronized (this) {
             created = disk.create(name.sealed() ? name.unfinished() : name.toString());
         }
-        // Not under the lock: a write may wait for room on the disk, and no reader for that.
+        // The write is outside the lock: it may wait for disk space, and readers must not.
         name.writeHeader(created, node, ChangeFile.FORMAT_VERSION);
         return created;
     }
 
-    /** Creates an empty file in the place of any that has the name. */
+    /** Creates an empty file, replacing any that has the name. */
     synchronized DiskFile replace(String name) throws IOException {
         if (disk.list().contains(name)) {
             disk.delete(name);
@@ -101,7 +103,7 @@ final class ChangeFiles {
         return disk.create(name);
     }
 
-    /** Shows a new file, or what has become of one. */
+    /** Publishes a new file to readers, or a new state of a file. */
     synchronized void put(ChangeFile file) {
         int at = files.size();
         while (at > 0 && files.get(at - 1).name().number() > file.name().number()) {
@@ -132,11 +134,11 @@ final class ChangeFiles {
         try {
             disk.delete(name.toString());
         } catch (NoSuchFileException | FileNotFoundException _) {
-            // It was removed behind the log's back, which is damage like any other.
+            // Another program has removed it, which counts as ordinary damage.
         }
     }
 
-    /** Also those that were begun, and that no reader has seen. */
+    /** Deletes all files, including unfinished ones that no reader has seen. */
     synchronized void deleteAll() throws IOException {
         files.clear();
         for (String name : disk.list()) {
@@ -148,7 +150,7 @@ final class ChangeFiles {
         disk.syncDirectory();
     }
 
-    /** Whether a file behind the given one has blocks of the group. */
+    /** Returns whether a file after the given one has blocks of the group. */
     synchronized boolean hasLaterFile(ChangeFile file, long group) {
         return files.stream()
                 .anyMatch(other ->

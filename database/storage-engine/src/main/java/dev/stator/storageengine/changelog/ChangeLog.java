@@ -26,38 +26,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happened to the groups of a node, in order: the committed entries that somebody follows,
- * kept in files and read by any number of readers, each from an LSN of its own. A group's entries
- * need not follow each other without gaps; what is not given here is of no interest.
+ * Keeps the committed entries of a node's groups in files, for readers that follow them, such as
+ * streams. Each reader has its own LSN. Only the entries that readers need are added, so a group's
+ * LSNs need not be consecutive.
  *
  * <h2>Files</h2>
  *
- * Each {@link #flush} appends a section to the newest file: the entries given since the last one,
- * in blocks of one group each, and an index of the blocks. A file that is full or old is sealed:
- * its sections are merged into one file, ordered by group and LSN, which takes its place and never
- * changes. Old files are deleted as a whole. {@link RecordFormat} and {@link EntryFormat} have the
- * bytes, {@link FileScan} tells a torn tail from damage.
+ * Each {@link #flush} appends a section to the newest file: the new entries, in blocks of one group
+ * each, and an index of the blocks. A file that is full or old is sealed: its sections are merged,
+ * by group and LSN, into an immutable file that replaces it. Old files are deleted as a whole.
+ * {@link RecordFormat} and {@link EntryFormat} define the bytes, and {@link FileScan} distinguishes
+ * a torn tail from damage.
  *
- * <h2>Chains</h2>
+ * <h2>Gaps</h2>
  *
- * Each block says which LSN its group's log had reached before it. So a reader sees what is
- * missing, whatever the reason: a file deleted with age, a damaged block, a snapshot in the place
- * of entries. Before the last file goes that knows a group, a mark with its last LSN is written
- * into the newest. No chain shows that its own end is lost; a replica's checkpoint in the WAL does,
- * and the replica then calls {@link #beginAt}. Entries from other nodes fill such gaps; they are in
- * {@link RepairedFiles}.
+ * A reader must never miss an entry without noticing. So each block stores the LSN that its group
+ * had reached before it. This reveals an expired file, a damaged block, or a snapshot that replaced
+ * entries. Before a hosted group's last file is deleted, a gap marker with its last LSN is written
+ * to the newest file.
+ *
+ * <p>The blocks cannot show that a group's newest entries are lost. The replica's checkpoint in the
+ * WAL does, and the replica then calls {@link #beginAt}. Entries from other nodes fill gaps, and
+ * are stored in {@link RepairedFiles}.
  *
  * <h2>Threads</h2>
  *
- * Entries are given and read by any thread; those of a group are given by one, in their order.
- * {@link #flush}, {@link #cleanUp} and {@link #close} have one owner. After a failed write or sync
- * only a new process, which reads the files again, may go on.
+ * Any thread may add and read entries, but one thread adds those of a group, in order. One owner
+ * calls {@link #flush}, {@link #cleanUp} and {@link #close}. After a failed write or sync, only a
+ * new process may continue, since it reads the files again.
  *
- * <p>In memory are the entries that are not flushed, {@value BlockIndex#BLOCK_BYTES} bytes for each
- * block, of which a file has one for each group and 64 KiB, and some 100 bytes for each group.
+ * <p>Memory holds the unflushed entries, about 100 bytes for each group, and {@value
+ * BlockIndex#BLOCK_BYTES} bytes for each block. A file has a block for each group and 64 KiB.
  */
 public final class ChangeLog implements AutoCloseable {
-    /** In the place of an LSN: nothing is known of the group. */
+    /** Returned instead of an LSN if the log does not know the group. */
     public static final long NOT_HERE = Long.MAX_VALUE;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
@@ -73,11 +75,9 @@ public final class ChangeLog implements AutoCloseable {
     private final DamagedBlocks damage;
     private final AtomicLong filesOverBudget = new AtomicLong();
 
-    // ---- Of the owner
+    // ---- State of the owner thread
 
-    /**
-     * Files that lack blocks of which nothing is known any more; see {@link #salvageIncomplete}.
-     */
+    /** The files that have lost unknown blocks; see {@link #salvageIncomplete}. */
     private final List<ChangeFile> incomplete = new ArrayList<>();
 
     /** The file that grows, and its handle; null until there is something to write. */
@@ -99,11 +99,11 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /**
-     * Opens the log in a directory of its own, which may be empty. Everything that is found is
-     * durable when this returns.
+     * Opens the log in its own directory, which may be empty. Everything that is found is durable
+     * when this returns.
      *
-     * @param node whose log it is; files of another node hold nothing here
-     * @param onLoss told in words what is damaged, and what goes before its time; from any thread
+     * @param node the log's node; another node's files have no valid records here
+     * @param onLoss receives a message about damage or an early deletion, on any thread
      */
     public static ChangeLog open(
             Disk disk, UUID node, ChangeLogOptions options, Consumer<String> onLoss)
@@ -219,17 +219,17 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /**
-     * Whether the files tell all that was ever flushed. Where not, {@link #beginAt} is to be called
-     * for every group of the node, with the LSN from which on its entries are given again, and then
-     * {@link #salvageIncomplete}.
+     * Returns whether the files account for everything that was flushed. If not, the caller must
+     * call {@link #beginAt} for every group of the node, with the LSN from which it adds entries
+     * again, and then {@link #salvageIncomplete}.
      */
     public boolean isComplete() {
         return incomplete.isEmpty();
     }
 
     /**
-     * Takes what is whole out of damaged files, which are the only witnesses that something is
-     * missing: so first what was said of that is made durable. To be called before anybody reads.
+     * Rewrites the incomplete files with their intact blocks. These files are the only evidence of
+     * the loss, so the gap markers are made durable first. It must be called before any read.
      */
     public void salvageIncomplete() throws IOException {
         flush();
@@ -249,21 +249,21 @@ public final class ChangeLog implements AutoCloseable {
 
     // ---- Entries
 
-    /** Takes the next entry of a group; nothing happens where it was given before. */
+    /** Adds a group's next entry, unless it was added before. */
     public void add(GroupId group, LogEntry entry, long nowMillis) {
         buffer.add(group.value(), entry, nowMillis);
     }
 
     /**
-     * What happened to a group up to an LSN was not given here, unless later entries were: its
-     * items came as a snapshot.
+     * Records a gap up to an LSN, as after a snapshot. It has no effect if later entries were
+     * added.
      */
     public void beginAt(GroupId group, long lsn, long nowMillis) {
         buffer.beginAt(group.value(), lsn, nowMillis);
     }
 
     /**
-     * Up to when the newest entries are kept, in milliseconds since 1970; zero where there are
+     * Returns when the newest entries expire, in milliseconds since 1970, or zero if there are
      * none.
      */
     public long keptUntilMillis() {
@@ -284,19 +284,18 @@ public final class ChangeLog implements AutoCloseable {
         return repair;
     }
 
-    /** The last LSN of each group that was given or begun. */
+    /** Returns the LSN of each group's last entry or gap marker. */
     public SortedMap<Long, Long> lastLsns() {
         return buffer.lastLsns();
     }
 
     /**
-     * Reads a group's entries behind {@code afterLsn} and up to {@code toLsn}, flushed or not. It
-     * is for the caller to know up to where the group's log was given.
+     * Reads a group's entries after {@code afterLsn} and up to {@code toLsn}, flushed or not. The
+     * caller must know how far the group's entries were added.
      *
-     * @return from which LSN on nothing is missing of what was read: entries between {@code
-     *     afterLsn} and this one may be, if it is the greater. {@link #NOT_HERE} where nothing is
-     *     known of the group: none of its entries was ever given, or the last were deleted after it
-     *     had left the node
+     * @return the LSN from which the read is complete. If it is above {@code afterLsn}, entries
+     *     between the two may be missing. {@link #NOT_HERE} if the group is unknown: it never had
+     *     an entry here, or its last ones were deleted after it left the node
      */
     public long read(GroupId group, long afterLsn, long toLsn, ChangeVisitor visitor)
             throws IOException {
@@ -310,7 +309,7 @@ public final class ChangeLog implements AutoCloseable {
      * Reads every block from the device for its checksum, and returns the names of the damaged
      * files. Any thread may call it.
      *
-     * @param shouldContinue is told the size of each block that was read; false ends the check
+     * @param shouldContinue receives the size of each block that was read; false ends the check
      */
     public SortedSet<String> check(IntPredicate shouldContinue) throws IOException {
         return damage.checkBlocks(shouldContinue);
@@ -342,12 +341,12 @@ public final class ChangeLog implements AutoCloseable {
 
     // ---- Writing
 
-    /** Whether everything that was given is durable. */
+    /** Returns whether all added entries are durable. */
     public boolean isFlushed() {
         return buffer.isFlushed();
     }
 
-    /** Makes durable what was given before the call. */
+    /** Makes all entries durable that were added before the call. */
     public void flush() throws IOException {
         flushBuffer();
         try {
@@ -376,8 +375,8 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /**
-     * Positions up to which a store is durable, lowered where this log lacks something that was
-     * given: only up to these may the entries be forgotten elsewhere.
+     * Lowers a store's durable positions to what this log has flushed. The groups' logs may be
+     * truncated only up to the result.
      */
     public Map<Long, Long> covered(Map<Long, Long> lsns) {
         return buffer.covered(lsns);
@@ -424,10 +423,10 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /**
-     * Seals the newest file when it is time, and deletes what is older than the retention time or
-     * beyond the budget. To be called now and then; takes as long as writing a file does.
+     * Seals the newest file when it is due, and deletes files that have expired or exceed the
+     * budget. The owner calls it periodically. It can take as long as writing a file.
      *
-     * @param hosted the groups of this node, whose last LSN is remembered for ever
+     * @param hosted the groups of this node, whose last LSN is kept for ever
      */
     public void cleanUp(long nowMillis, LongPredicate hosted) throws IOException {
         checkNotFailed();
@@ -447,7 +446,10 @@ public final class ChangeLog implements AutoCloseable {
         deleteOld(nowMillis, hosted);
     }
 
-    /** What is written to a file that was removed would be lost too. */
+    /**
+     * Seals the newest file if it was shortened or removed, since further writes to it would be
+     * lost too.
+     */
     private void sealIfShortened() throws IOException {
         ChangeFile file = newest;
         if (file != null && damage.isShortened(file)) {
@@ -456,7 +458,7 @@ public final class ChangeLog implements AutoCloseable {
         }
     }
 
-    /** What comes next goes into a new file. */
+    /** Closes the newest file, so that the next flush begins a new one. */
     private void endNewest() throws IOException {
         if (writing != null) {
             writing.close();
@@ -504,14 +506,15 @@ public final class ChangeLog implements AutoCloseable {
 
     // ---- Deletion
 
-    /** The part of {@link #cleanUp} that needs next to no room on the disk. */
+    /** Deletes old files. This part of {@link #cleanUp} needs almost no disk space. */
     public void deleteOld(long nowMillis, LongPredicate hosted) throws IOException {
         checkNotFailed();
         try {
             List<ChangeFile> last = new ArrayList<>();
             for (ChangeFile file : takeOld(nowMillis)) {
                 if (groupsEndingIn(file).stream().anyMatch(hosted::test)) {
-                    last.add(file); // After the others, whose room the marks may need.
+                    // It is deleted after the others, whose space its gap markers may need.
+                    last.add(file);
                 } else {
                     delete(file, hosted);
                 }
@@ -572,7 +575,7 @@ public final class ChangeLog implements AutoCloseable {
         repair.noteEvicted(file.newestMillis());
     }
 
-    /** Those that no later file has. */
+    /** Returns the groups of a file that no later file has. */
     private List<Long> groupsEndingIn(ChangeFile file) {
         List<Long> groups = new ArrayList<>();
         for (int i = 0; i < file.index().size(); i++) {
@@ -600,7 +603,7 @@ public final class ChangeLog implements AutoCloseable {
         gone.forEach(buffer::forget);
     }
 
-    /** Deletes the oldest files until no more than so much is left. */
+    /** Deletes the oldest files until the rest fit into the given size. */
     void shrinkTo(long bytesMax) throws IOException {
         for (ChangeFile file : files.all()) {
             if (sizeBytes() <= bytesMax) {
@@ -625,7 +628,7 @@ public final class ChangeLog implements AutoCloseable {
         failure = null;
     }
 
-    /** What the files leave of the budget; below zero until old ones are deleted. */
+    /** Returns the unused budget, which can be negative until old files are deleted. */
     long availableBytes() {
         return options.budgetBytes() - sizeBytes();
     }
@@ -638,7 +641,7 @@ public final class ChangeLog implements AutoCloseable {
         return files.all().stream().mapToLong(ChangeFile::sizeBytes).sum() + repaired.sizeBytes();
     }
 
-    // ----
+    // ---- Status and closing
 
     public ChangeLogStatus status() {
         List<ChangeFile> all = files.all();
@@ -665,14 +668,15 @@ public final class ChangeLog implements AutoCloseable {
         return cause;
     }
 
-    /** Makes durable what was given, and ends the use of the files; nobody may read any more. */
+    /** Flushes the log and closes its files. No reads may follow. */
     @Override
     public void close() throws IOException {
         try {
             if (failure == null) {
                 flush();
                 if (writing != null) {
-                    writing.sync(); // With the record which says that all before it is durable.
+                    // This also syncs the record that declares the last section durable.
+                    writing.sync();
                 }
             }
         } finally {

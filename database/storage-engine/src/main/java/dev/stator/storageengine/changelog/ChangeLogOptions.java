@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
  * The sizes and times of a change log.
  *
  * @param fileBytes a file is sealed once it has this size
- * @param fileMillis or once its first entry has this age
+ * @param fileMillis a file is also sealed once its first entry has this age
  * @param retentionMillis a file is deleted once its newest entry has this age
- * @param budgetBytes of all files; beyond it the oldest is deleted, whatever its age
+ * @param budgetBytes the bound of all files; beyond it the oldest is deleted, whatever its age
  */
 public record ChangeLogOptions(
         long fileBytes, long fileMillis, long retentionMillis, long budgetBytes) {
@@ -18,7 +18,10 @@ public record ChangeLogOptions(
     private static final long FILE_BYTES = 64L << 20;
     private static final long FILE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-    /** Files go as a whole, so none may hold more than a part of what is kept. */
+    /**
+     * Files are deleted as a whole, so the budget and the retention are divided among at least this
+     * many.
+     */
     private static final int FILES_MIN = 8;
 
     public ChangeLogOptions {
@@ -29,7 +32,7 @@ public record ChangeLogOptions(
         }
     }
 
-    /** With files of a size that suits what is kept. */
+    /** Returns options whose file size and age suit a retention and a budget. */
     public static ChangeLogOptions keeping(long retentionMillis, long budgetBytes) {
         return new ChangeLogOptions(
                 Math.clamp(budgetBytes / FILES_MIN, 1, FILE_BYTES),

@@ -3,12 +3,12 @@ package dev.stator.storageengine.changelog;
 import java.util.OptionalLong;
 
 /**
- * What a change log says of itself.
+ * The status of a change log.
  *
- * @param bytes on disk
- * @param oldestMillis the wall clock at which the oldest entry was written; none where it is empty
- * @param filesOverBudget how many files went before their time, in this run of the node
- * @param damagedBlocks how many were met, in this run of the node
+ * @param bytes the size on disk
+ * @param oldestMillis the wall clock at which the oldest entry was written; empty if there is none
+ * @param filesOverBudget how many files were deleted early since the node started
+ * @param damagedBlocks how many damaged blocks were found since the node started
  */
 public record ChangeLogStatus(
         long bytes,

@@ -7,15 +7,20 @@ import dev.stator.storagenode.shard.port.ShardPort;
 @FunctionalInterface
 public interface ChangeVisitor {
     /**
-     * @param writtenMillis the wall clock of this node when the entry was given to its log
-     * @return false to end the reading
+     * Receives the next entry.
+     *
+     * @param writtenMillis this node's wall clock when the entry was added
+     * @return false to end the read
      */
     boolean visit(LogEntry entry, long writtenMillis);
 
-    /** The reading ends here: up to this LSN nothing is missing, and above it something is. */
+    /**
+     * Reports that the read ends at a gap: nothing is missing up to this LSN, and something is
+     * above it.
+     */
     default void endsAt(long lsn) {}
 
-    /** The same, for a shard. */
+    /** Adapts a shard's collector. */
     static ChangeVisitor of(ShardPort.LogCollector collector) {
         return new ChangeVisitor() {
             @Override

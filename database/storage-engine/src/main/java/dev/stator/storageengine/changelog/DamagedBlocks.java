@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocks of a change log that were found unreadable in this run. Each one is a gap. The log's
- * owner calls {@link #checkSizes}; any thread calls the rest.
+ * The blocks of a change log that were found unreadable in this incarnation. Each one is a gap. The
+ * log's owner calls {@link #checkSizes}; any thread calls the rest.
  */
 final class DamagedBlocks {
     /** The most files whose sizes are checked at a time. */
@@ -58,7 +58,7 @@ final class DamagedBlocks {
         return blocks.add(file + "@" + block.offset());
     }
 
-    /** As {@link ChangeLog#check}. */
+    /** Implements {@link ChangeLog#check}. */
     SortedSet<String> checkBlocks(IntPredicate shouldContinue) throws IOException {
         SortedSet<String> damaged = new TreeSet<>();
         for (ChangeFile file : all()) {
@@ -74,7 +74,7 @@ final class DamagedBlocks {
         checkBlocks(file, false, _ -> true, new TreeSet<>());
     }
 
-    /** Returns whether the check goes on. */
+    /** Returns whether the check continues. */
     private boolean checkBlocks(
             ChangeFile file, boolean isUncached, IntPredicate shouldContinue, Set<String> damaged)
             throws IOException {
@@ -110,7 +110,7 @@ final class DamagedBlocks {
         try (DiskFile opened = open(file, false)) {
             size = opened == null ? file.sizeBytes() : opened.size();
         } catch (IOException _) {
-            // Such as the lack of a file descriptor, which is no evidence of a loss.
+            // The cause may be a lack of file descriptors, which is no evidence of a loss.
             return false;
         }
         boolean isNew = false;

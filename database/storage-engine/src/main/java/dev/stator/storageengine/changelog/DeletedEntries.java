@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Up to which LSN each group's entries were deleted for their age or the budget, so that they are
- * not taken for a gap. Without its file, a replica asks the other nodes for them in vain. The log's
- * owner changes it; any thread reads.
+ * Records up to which LSN each group's entries were deleted for their age or the budget, so that
+ * they are not taken for a gap. Without its file, a replica asks the other nodes for them
+ * needlessly. The log's owner changes it; any thread reads.
  *
  * <pre>
  * version(1) newestMillis(8) (group(8) lsn(8))* checksum(4), which also covers the node's identity
@@ -41,7 +41,10 @@ final class DeletedEntries {
         this.node = node;
     }
 
-    /** Returns zero if the entries are wanted again, as after a wrong clock or with more room. */
+    /**
+     * Returns the LSN up to which a group's entries were deleted. It returns zero if they are
+     * wanted again, as after a wrong clock or with a larger budget.
+     */
     synchronized long upToLsn(long group, long wantedSinceMillis) {
         return newestMillis <= wantedSinceMillis ? lsns.getOrDefault(group, 0L) : 0;
     }
@@ -74,7 +77,7 @@ final class DeletedEntries {
         }
     }
 
-    /** Writes the file if it has changed. A failure is left at that, since the disk may be full. */
+    /** Writes the file if it has changed. A failure is only logged, since the disk may be full. */
     void save(ChangeFiles files) {
         if (isSaved) {
             return;

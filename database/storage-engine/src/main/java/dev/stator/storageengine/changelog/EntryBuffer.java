@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Up to where each group's entries were given and flushed, and those in between. For any thread;
- * nobody holds the lock for long.
+ * Buffers a change log's unflushed entries, and tracks each group's last and last flushed LSN. Any
+ * thread may call, and none holds the lock for long.
  */
 final class EntryBuffer {
     /** How many entries a reader takes at a time. */
@@ -19,7 +19,7 @@ final class EntryBuffer {
 
     private final SortedMap<Long, Group> groups = new TreeMap<>();
 
-    /** Those with entries that are not flushed. */
+    /** The groups that have unflushed entries. */
     private final SortedMap<Long, Group> unflushed = new TreeMap<>();
 
     private static final class Group {
@@ -28,26 +28,26 @@ final class EntryBuffer {
         private final List<ChangeLogEntry> unflushed = new ArrayList<>();
     }
 
-    /** Where a reader goes on. */
+    /** Where a reader continues. */
     sealed interface Next {
         /** Nothing is known of the group. */
         record Unknown() implements Next {}
 
-        /** With the files, which have all up to an LSN. */
+        /** The reader continues in the files, which have all entries up to an LSN. */
         record InFiles(long flushedLsn) implements Next {}
 
-        /** With these entries; none where there is nothing more. */
+        /** The reader continues with these entries; the list is empty at the end. */
         record InMemory(List<ChangeLogEntry> entries) implements Next {}
     }
 
-    /** The files have the group's entries up to an LSN. */
+    /** Records that the files have a group's entries up to an LSN. */
     synchronized void restore(long group, long lsn) {
         Group known = groups.computeIfAbsent(group, _ -> new Group());
         known.lastLsn = Math.max(known.lastLsn, lsn);
         known.flushedLsn = known.lastLsn;
     }
 
-    /** Takes an entry unless it was given before. */
+    /** Adds an entry, unless it was added before. */
     synchronized void add(long group, LogEntry entry, long writtenMillis) {
         Group known = groups.computeIfAbsent(group, _ -> new Group());
         if (entry.lsn() > known.lastLsn) {
@@ -58,7 +58,7 @@ final class EntryBuffer {
         }
     }
 
-    /** Takes a mark, unless all up to that LSN was given. */
+    /** Adds a gap marker, unless the group has reached that LSN. */
     synchronized void beginAt(long group, long lsn, long writtenMillis) {
         Group known = groups.get(group);
         if (known == null || lsn > known.lastLsn) {
@@ -66,7 +66,10 @@ final class EntryBuffer {
         }
     }
 
-    /** Takes a mark at the last LSN, which outlasts the files that have the group. */
+    /**
+     * Adds a gap marker at the group's last LSN, so that the LSN survives the deletion of its
+     * files.
+     */
     synchronized void keepLast(long group, long writtenMillis) {
         Group known = groups.get(group);
         if (known != null && known.unflushed.isEmpty()) {
@@ -158,7 +161,7 @@ final class EntryBuffer {
         return unflushed.isEmpty();
     }
 
-    /** When the newest entry was given that the files lack; empty where they lack none. */
+    /** Returns when the newest unflushed entry was added; empty if there is none. */
     synchronized OptionalLong newestMillis() {
         return unflushed.values().stream()
                 .flatMap(known -> known.unflushed.stream())
@@ -167,14 +170,14 @@ final class EntryBuffer {
                 .max();
     }
 
-    /** What the files lack, by group. */
+    /** Returns the unflushed entries by group. */
     synchronized SortedMap<Long, List<ChangeLogEntry>> unflushed() {
         SortedMap<Long, List<ChangeLogEntry>> entries = new TreeMap<>();
         unflushed.forEach((group, known) -> entries.put(group, List.copyOf(known.unflushed)));
         return entries;
     }
 
-    /** The files have these now. */
+    /** Drops entries that have been flushed. */
     synchronized void flushed(SortedMap<Long, List<ChangeLogEntry>> written) {
         written.forEach((group, entries) -> {
             Group known = groups.get(group);
@@ -189,7 +192,7 @@ final class EntryBuffer {
         });
     }
 
-    /** The given positions, lowered to what the files have. */
+    /** Returns the given positions, lowered to what the files have. */
     synchronized Map<Long, Long> covered(Map<Long, Long> lsns) {
         Map<Long, Long> lowered = new TreeMap<>();
         unflushed.forEach((group, known) -> {

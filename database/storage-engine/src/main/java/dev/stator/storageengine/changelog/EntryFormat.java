@@ -6,7 +6,7 @@ import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
 
 /**
- * Entries as they stand in a block, one after the other, big-endian:
+ * The format of the entries in a block, big-endian:
  *
  * <pre>
  *  0  kind      1  of the entry; with the highest bit set where the ballot is that of the entry before
@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 final class EntryFormat {
-    /** Of an entry without its payload, at most. */
+    /** The maximum size of an entry without its payload. */
     static final int OVERHEAD_BYTES_MAX = 45;
 
     private static final int SAME_BALLOT = 0x80;
@@ -44,7 +44,7 @@ final class EntryFormat {
         target.put(entry.payload());
     }
 
-    /** Takes the next entry of a block whose checksum was found right. */
+    /** Decodes the next entry of a block whose checksum is verified. */
     static ChangeLogEntry take(ByteBuffer source, long afterLsn, Ballot before) {
         int flags = source.get();
         long lsn = source.getLong();

@@ -15,16 +15,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what a file holds: from the index of a sealed file, else from all its records.
+ * Recovers the contents of a change log file: from the index if the file is sealed, and otherwise
+ * from all its records.
  *
- * <p>Where the records of a file that grows stop being valid, they are the remains of a flush that
- * never ended, or something durable was damaged. A section is written only once the one before was
- * synced, and a record behind it says so as well: so what lies before any of these is damaged, and
- * the rest is a torn tail. The last section counts where it is whole: nobody knows whether it was
- * synced. What cannot be told from a torn tail is damage to the last flush before a power failure.
+ * <p>Invalid bytes in an open file are either a torn tail, from a flush that never ended, or damage
+ * to durable data. A section is written only after the previous one was synced, and a synced record
+ * follows each sync. So invalid bytes before either of these are damage, and the rest is a torn
+ * tail. The last section may or may not have been synced, and counts if it is intact. Damage to the
+ * last flush before a power failure cannot be distinguished from a torn tail.
  *
- * <p>A damaged block is known from its head and from the index of its section; of these two one is
- * enough.
+ * <p>Either its head or its section's index is enough to identify a damaged block.
  */
 final class FileScan {
     private static final int SEARCH_BYTES = 256 << 10;
@@ -38,7 +38,7 @@ final class FileScan {
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowStart;
 
-    /** By number. */
+    /** The sections by number. */
     private final SortedMap<Integer, ScannedSection> sections = new TreeMap<>();
 
     /** Everything up to this section was synced. */
@@ -46,20 +46,20 @@ final class FileScan {
 
     private boolean hasSkippedBytes;
 
-    /** The device has failed to read a part, which no unfinished write does. */
+    /** Whether the device has failed a read, which a torn write never causes. */
     private boolean unreadable;
 
     /** What was found of a section. */
     private static final class ScannedSection {
-        /** By offset. */
+        /** The blocks by offset. */
         private final SortedMap<Long, Block> blocks = new TreeMap<>();
 
-        /** Of its valid heads. */
+        /** The number of valid block heads. */
         private int heads;
 
         private boolean ended;
 
-        /** All its blocks are known, damaged or not. */
+        /** Whether all its blocks are identified, damaged or not. */
         private boolean known;
 
         private long oldestMillis = Long.MAX_VALUE;
@@ -69,9 +69,10 @@ final class FileScan {
     /**
      * What a file holds.
      *
-     * @param clean nothing in it is damaged or torn, and all of it is durable: it may grow further
-     * @param complete all blocks are known that were ever durable
-     * @param tornBytes the size of what was cut off
+     * @param clean whether nothing in it is damaged or torn, and all of it is durable: it may grow
+     *     further
+     * @param complete whether all blocks that were ever durable are identified
+     * @param tornBytes the size of the torn tail
      */
     record Contents(ChangeFile file, boolean clean, boolean complete, long tornBytes) {}
 
@@ -90,7 +91,7 @@ final class FileScan {
         return indexed != null ? new Contents(indexed, true, true, 0) : scan.byRecords(name);
     }
 
-    /** Null where the end of the file or its index is damaged. */
+    /** Reads a sealed file's index. Returns null if the index or the file's end is damaged. */
     private @Nullable ChangeFile byIndex(ChangeFile.Name name) throws IOException {
         StoredHead end = headAt(size - HEAD_BYTES);
         if (end == null || end.head().kind() != Kind.SYNCED) {
@@ -133,7 +134,7 @@ final class FileScan {
     private void skip(int number, long bytes) {
         ScannedSection section = section(number);
         hasSkippedBytes = true;
-        // The index alone is missing.
+        // If the skipped bytes have the size of the index, only the index is missing.
         section.known |= bytes == HEAD_BYTES + (long) section.heads * BlockIndex.BLOCK_BYTES;
     }
 
@@ -216,7 +217,7 @@ final class FileScan {
                 torn ? Math.max(1, tornBytes) : 0);
     }
 
-    /** Blocks are written in the order of the index. */
+    /** Builds a section's index. Blocks are written in index order, so their offsets sort them. */
     private static BlockIndex inOrder(ScannedSection section) {
         BlockIndex.Builder index = new BlockIndex.Builder();
         section.blocks.values().forEach(index::add);
@@ -238,7 +239,7 @@ final class FileScan {
 
     // ---- Bytes
 
-    /** The head at an offset whose body ends within the file, or null. */
+    /** Returns the head at an offset whose body ends within the file, or null. */
     private @Nullable StoredHead headAt(long offset) throws IOException {
         if (offset < ChangeFile.HEADER_BYTES || !load(offset, HEAD_BYTES, WALK_BYTES)) {
             return null;
@@ -247,13 +248,13 @@ final class FileScan {
         return found != null && found.bodyBytes() <= size - offset - HEAD_BYTES ? found : null;
     }
 
-    /** The body behind a head, or null where it is damaged. */
+    /** Returns the body after a head, or null if it is damaged. */
     private @Nullable ByteBuffer bodyOf(StoredHead found, long offset) throws IOException {
         ByteBuffer body = read(offset + HEAD_BYTES, found.bodyBytes());
         return format.isIntact(found, body, 0) ? body : null;
     }
 
-    /** Where the next record begins, at any byte from an offset on; -1 where there is none. */
+    /** Returns the offset of the next record, at any byte from an offset on, or -1. */
     private long nextRecord(long from) throws IOException {
         for (long offset = from; load(offset, HEAD_BYTES, SEARCH_BYTES); offset++) {
             if (RecordFormat.mayBegin(window, (int) (offset - windowStart))

@@ -22,10 +22,10 @@ final class GapRepair implements HealingPort {
     private final ChangeLog log;
     private final DeletedEntries deleted;
 
-    /** Each shard has one page here at most. */
+    /** The fetched pages that wait for the next flush; at most one for each shard. */
     private final Queue<Page> unwritten = new ConcurrentLinkedQueue<>();
 
-    /** Entries before this time were deleted for the budget, in this run. */
+    /** Entries before this time were deleted for the budget, in this incarnation. */
     private volatile long evictedMillis;
 
     private volatile boolean isEnabled;
@@ -41,7 +41,7 @@ final class GapRepair implements HealingPort {
         return deleted;
     }
 
-    /** Stores what was deleted of these groups. */
+    /** Stores up to which LSN the hosted groups' entries were deleted. */
     void noteDeleted(LongPredicate hosted) {
         deleted.retain(hosted);
         if (isEnabled) {
@@ -69,7 +69,8 @@ final class GapRepair implements HealingPort {
 
     @Override
     public List<Gap> gaps(GroupId group, long nowMillis) {
-        EntryBuffer.Tail tail = log.buffer().tail(group.value()); // First, since a flush moves it.
+        // The tail is read first, since a flush moves its entries into the files.
+        EntryBuffer.Tail tail = log.buffer().tail(group.value());
         List<Gap> gaps = inFiles(group.value(), tail.flushedLsn());
         gaps.addAll(tail.gaps());
         long deletedLsn =
@@ -111,7 +112,10 @@ final class GapRepair implements HealingPort {
         return log.damage().count();
     }
 
-    /** Without room for another file, entries older than all that the log has would go at once. */
+    /**
+     * Returns the time from which missing entries are worth fetching. Without space for another
+     * file, entries older than all others would be deleted at once.
+     */
     @Override
     public long wantedSinceMillis(long nowMillis) {
         long sinceMillis = Math.max(evictedMillis, nowMillis - log.options().retentionMillis());
@@ -132,14 +136,16 @@ final class GapRepair implements HealingPort {
         for (TimedEntry dated : entries) {
             long lsn = dated.entry().lsn();
             Invariants.check(
-                    lsn > before, "healed entries are in the order of the log", before, lsn);
+                    lsn > before, "repaired entries are in the order of the log", before, lsn);
             linked.add(new ChangeLogEntry(before, lsn, dated.entry(), dated.writtenMillis()));
             before = lsn;
         }
         unwritten.add(new Page(group.value(), linked, nowMillis));
     }
 
-    /** Writes the pages that were given, and returns when the last one was; empty without any. */
+    /**
+     * Writes the waiting pages, and returns when the last one was added; empty if there was none.
+     */
     OptionalLong write(LongSupplier fileNumbers) throws IOException {
         OptionalLong addedMillis = OptionalLong.empty();
         for (Page page = unwritten.poll(); page != null; page = unwritten.poll()) {
@@ -149,7 +155,7 @@ final class GapRepair implements HealingPort {
         return addedMillis;
     }
 
-    /** Deletes the healed files that have expired. */
+    /** Deletes the repaired files that have expired. */
     void expire(long nowMillis) throws IOException {
         for (ChangeFile file = log.repaired().oldest();
                 file != null && nowMillis - file.newestMillis() >= log.options().retentionMillis();
@@ -160,7 +166,7 @@ final class GapRepair implements HealingPort {
     }
 
     /**
-     * Deletes the oldest healed files until the other files fit into the budget beside them.
+     * Deletes the oldest repaired files until the other files fit into the budget beside them.
      *
      * @param newestMillis files with later entries stay
      */

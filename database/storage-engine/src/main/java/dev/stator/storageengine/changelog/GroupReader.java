@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a stretch of a group's history, from files and from what is not flushed yet. */
+/** Reads a range of a group's entries, from files and from the unflushed entries. */
 final class GroupReader implements AutoCloseable {
     private final ChangeLog log;
     private final long group;
@@ -31,7 +31,7 @@ final class GroupReader implements AutoCloseable {
         this.visitor = visitor;
     }
 
-    /** From the first LSN, excluded, to the second, included. */
+    /** A range of LSNs, which excludes the first and includes the second. */
     record Range(long afterLsn, long toLsn) {}
 
     long run() throws IOException {
@@ -59,7 +59,7 @@ final class GroupReader implements AutoCloseable {
         return completeFromLsn;
     }
 
-    /** Returns false if no healed file continues at the position. */
+    /** Returns false if no repaired file continues at the position. */
     private boolean readRepaired() throws IOException {
         LocatedBlock located = log.repaired().locate(group, position);
         if (located == null) {
@@ -81,7 +81,7 @@ final class GroupReader implements AutoCloseable {
     private void readBlock(long flushedLsn) throws IOException {
         LocatedBlock located = log.files().locate(group, position, open);
         if (located == null) {
-            onGap(flushedLsn); // Deleted meanwhile.
+            onGap(flushedLsn); // The file was deleted meanwhile.
             return;
         }
         open = located.file();
@@ -96,7 +96,7 @@ final class GroupReader implements AutoCloseable {
         }
     }
 
-    /** What is missing at the beginning is passed over; further on the reading ends before it. */
+    /** Skips a gap at the start of the read. A later gap ends the read. */
     private void onGap(long gapEndLsn) {
         long upToLsn = Math.min(gapEndLsn, log.repaired().nextBegin(group, position));
         if (upToLsn <= position) {
@@ -114,7 +114,7 @@ final class GroupReader implements AutoCloseable {
     private void visit(List<ChangeLogEntry> entries) {
         for (ChangeLogEntry kept : entries) {
             if (stopped || position >= toLsn) {
-                return; // A gap behind that is of no interest.
+                return; // A gap after the end of the read does not matter.
             }
             if (kept.afterLsn() > position) {
                 onGap(kept.afterLsn());

@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 
-/**
- * Stands for a file that was removed behind the log's back. Readers find all its blocks damaged.
- */
+/** Stands for a file that another program has removed. Readers find all its blocks damaged. */
 record MissingFile(String name) implements DiskFile {
     @Override
     public long size() {

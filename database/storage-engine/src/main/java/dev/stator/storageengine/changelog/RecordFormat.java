@@ -6,7 +6,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of a file, a head and a body, big-endian:
+ * The format of a change log's records, each a head and a body, big-endian:
  *
  * <pre>
  *  0  CRC32C    4  over the node's identity, the file and the offset (none of which is stored here),
@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * 52  body
  * </pre>
  *
- * <p>As the checksum covers where the head stands, bytes of another file or place are no record
- * here. Single owner.
+ * <p>The checksum covers the head's position, so bytes from another file or offset are not valid
+ * here. One thread owns an instance.
  */
 final class RecordFormat {
     static final int HEAD_BYTES = 52;
 
-    /** The first bytes of every head behind its checksum. */
+    /** The first bytes of every head after its checksum. */
     static final int MAGIC = 0x53434C00;
 
     private static final int CHECKSUM_BYTES = 4;
@@ -38,11 +38,11 @@ final class RecordFormat {
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer checksumPrefix = ByteBuffer.allocate(PREFIX_BYTES);
 
-    /** What a record is. */
+    /** The type of a record. */
     enum Kind {
         /** Entries of one group. */
         BLOCK(1),
-        /** Where the blocks of the section are; ends it. */
+        /** The index of a section's blocks, which ends the section. */
         INDEX(2),
         /** The section had been synced when this was written. */
         SYNCED(3);
@@ -63,7 +63,7 @@ final class RecordFormat {
         }
     }
 
-    /** What a head says; its fields mean what the format says of them. */
+    /** The fields of a head. Their meaning depends on the kind, as the format above shows. */
     record Head(
             Kind kind, int section, long group, long afterLsn, long lastLsn, long newestMillis) {}
 
@@ -71,7 +71,9 @@ final class RecordFormat {
     record StoredHead(Head head, int bodyBytes, int bodyChecksum) {}
 
     /**
-     * @param file unique among those of the node
+     * Creates the format for one file.
+     *
+     * @param file a number that is unique among the node's files
      */
     RecordFormat(UUID node, long file) {
         checksumPrefix
@@ -83,7 +85,7 @@ final class RecordFormat {
     /**
      * Puts a head at an index of the buffer, in front of the body.
      *
-     * @param offset where the head will stand in the file
+     * @param offset where the head will be in the file
      */
     void putHead(ByteBuffer buffer, int index, int bodyBytes, long offset, Head head) {
         int bodyChecksum = bodyChecksum(buffer, index + HEAD_BYTES, bodyBytes);
@@ -112,12 +114,12 @@ final class RecordFormat {
         return (int) crc.getValue();
     }
 
-    /** Whether a head may begin there, by one look. */
+    /** Returns whether a head may begin at an index, judging only by its magic number. */
     static boolean mayBegin(ByteBuffer buffer, int index) {
         return (buffer.getInt(index + CHECKSUM_BYTES) & ~0xFF) == MAGIC;
     }
 
-    /** The head at an index of the buffer, or null where the bytes there are none. */
+    /** Returns the head at an index of the buffer, or null if there is no valid one. */
     @Nullable StoredHead head(ByteBuffer buffer, int index, long offset) {
         Kind kind = Kind.of(buffer.get(index + 7));
         if (kind == null
@@ -136,7 +138,7 @@ final class RecordFormat {
         return new StoredHead(head, buffer.getInt(index + 8), buffer.getInt(index + 12));
     }
 
-    /** Whether a body is what was written. */
+    /** Returns whether a body matches its checksum. */
     boolean isIntact(StoredHead found, ByteBuffer buffer, int index) {
         return bodyChecksum(buffer, index, found.bodyBytes()) == found.bodyChecksum();
     }

@@ -21,9 +21,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files with entries that came from other nodes. Each has one stretch of one group, within a
- * gap of the other files, and entries of about one age. So it can expire as a whole, at their
- * original time. The log's owner writes and deletes them; any thread reads.
+ * The files with entries that came from other nodes. Each has one range of one group, within a gap
+ * of the other files, and entries of about one age. So it can expire as a whole, at their original
+ * time. The log's owner writes and deletes them; any thread reads.
  */
 final class RepairedFiles {
     private final ChangeFiles directory;
@@ -75,7 +75,10 @@ final class RepairedFiles {
         add(file);
     }
 
-    /** Shows a file to readers. An earlier one that overlaps it was found to be damaged. */
+    /**
+     * Publishes a file to readers. It hides any earlier file that it overlaps, since that one was
+     * found damaged.
+     */
     synchronized void add(ChangeFile file) {
         for (ChangeFile other = next(group(file), afterLsn(file));
                 other != null && afterLsn(other) < lastLsn(file);
@@ -112,14 +115,15 @@ final class RepairedFiles {
     }
 
     /**
-     * Returns the LSN after which the first file begins that reaches beyond an LSN, or the highest.
+     * Finds the first file that reaches beyond an LSN, and returns the LSN after which it begins,
+     * or {@link Long#MAX_VALUE}.
      */
     synchronized long nextBegin(long group, long lsn) {
         ChangeFile file = next(group, lsn);
         return file == null ? Long.MAX_VALUE : afterLsn(file);
     }
 
-    /** Opens the file that continues right after an LSN; null where there is none. */
+    /** Opens the file that continues right after an LSN; null if there is none. */
     synchronized @Nullable LocatedBlock locate(long group, long lsn) throws IOException {
         ChangeFile file = next(group, lsn);
         return file == null || afterLsn(file) > lsn
@@ -159,7 +163,7 @@ final class RepairedFiles {
         return byAge.isEmpty() ? null : byAge.getFirst();
     }
 
-    /** Returns when the newest entry was written, or the lowest number without any. */
+    /** Returns when the newest entry was written, or {@link Long#MIN_VALUE} if there is none. */
     synchronized long newestMillis() {
         return byAge.isEmpty() ? Long.MIN_VALUE : byAge.getLast().newestMillis();
     }

@@ -9,11 +9,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a section of a file: blocks in the order of their groups, and their index. A block ends
- * with its group, with its size, and before a gap.
+ * Writes a section of a file: blocks in the order of their groups, and their index. A block ends at
+ * the end of its group, at its size limit, and before a gap.
  */
 final class SectionWriter {
-    /** Of entries, from which on a block ends. */
+    /** A block ends once it has reached this size. */
     private static final int BLOCK_BYTES = 64 << 10;
 
     private static final int WRITE_BYTES = 512 << 10;
@@ -26,12 +26,12 @@ final class SectionWriter {
     private final int number;
     private final BlockIndex.Builder index = new BlockIndex.Builder();
 
-    /** What is not written yet, and where that will stand. */
+    /** The bytes that are not written yet, and their offset in the file. */
     private ByteBuffer buffer = ByteBuffer.allocate(FIRST_BUFFER_BYTES);
 
     private long bufferOffset;
 
-    // ---- Of the block that is being filled; it begins at an index of the buffer
+    // ---- The block that is being filled, which begins at an index of the buffer
 
     private boolean filling;
     private int blockAt;
@@ -55,12 +55,12 @@ final class SectionWriter {
     /**
      * A section that was written.
      *
-     * @param end the offset behind it
+     * @param end the offset after it
      */
     record Section(
             BlockIndex index, long indexOffset, long end, long oldestMillis, long newestMillis) {}
 
-    /** Appends the next entry of a group, which is the present one or comes after it. */
+    /** Appends the next entry of a group, which is the current one or comes after it. */
     void add(long ofGroup, ChangeLogEntry entry) throws IOException {
         boolean continues =
                 filling
@@ -147,9 +147,9 @@ final class SectionWriter {
     }
 
     /**
-     * Writes behind a section that it was synced; itself it need not be.
+     * Appends the record that declares a section synced. That record need not be synced itself.
      *
-     * @return the offset behind that
+     * @return the offset after it
      */
     long markSynced(Section section) throws IOException {
         beginRecord();

@@ -1,6 +1,6 @@
 /**
- * What happened to the replication groups of a node, for everything that follows it: committed log
- * entries in files that are never changed once they are sealed.
+ * The change log: a node's committed log entries for streams and lagging members, in files that
+ * never change once they are sealed.
  */
 @NullMarked
 package dev.stator.storageengine.changelog;

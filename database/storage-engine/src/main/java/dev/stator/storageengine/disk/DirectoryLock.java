@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a directory through a lock of the operating system on a file in it, which names its holder
- * for the message of whoever comes second. The system releases the lock when the process ends,
- * however it ends; the file stays.
+ * Locks a directory through an operating system lock on a file in it. The file names its holder,
+ * for the error message of a second process. The system releases the lock however the process ends,
+ * and the file stays.
  *
  * <p>On many systems a process loses its locks on a file as soon as it closes any channel on that
- * file ({@link FileLock}). So a second attempt of this process must not open it at all: what the
- * process holds is known to all of it.
+ * file ({@link FileLock}). So a second attempt within this process must not open the file, and a
+ * static set records what the process holds.
  */
 final class DirectoryLock implements AutoCloseable {
     static final String FILE_NAME = "lock";
@@ -41,7 +41,7 @@ final class DirectoryLock implements AutoCloseable {
     private final Path file;
     private final FileChannel channel;
 
-    /** What the file held before it was locked; null where it did not exist. */
+    /** What the file held before it was locked; null if it did not exist. */
     private final byte @Nullable [] previous;
 
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -132,7 +132,7 @@ final class DirectoryLock implements AutoCloseable {
         channel.truncate(content.length);
     }
 
-    /** The name serves a message only, so a full disk does without it. */
+    /** Writes the holder's name. It serves only a message, so a full disk is no error. */
     private static void nameHolder(FileChannel channel) throws IOException {
         try {
             write(channel, self().getBytes(StandardCharsets.UTF_8));

@@ -13,7 +13,7 @@ public final class DirectoryLockedException extends IOException {
         this.holder = holder;
     }
 
-    /** Who has it, as a reader of a message calls it. */
+    /** Returns the holder's name, for messages. */
     public String holder() {
         return holder;
     }

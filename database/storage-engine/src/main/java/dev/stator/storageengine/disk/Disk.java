@@ -8,20 +8,20 @@ import java.util.List;
  * content of a file by {@link DiskFile#sync}, its name (creation, renaming, deletion) by {@link
  * #syncDirectory}. Not thread-safe: one owner at a time.
  *
- * <p>Every method fails with an IOException when the device does. After a failed sync nobody knows
- * what is on the device, and the system may report the next sync as done without having written the
+ * <p>Every method fails with an IOException when the device does. After a failed sync the device's
+ * content is unknown, and the system may report the next sync as done without having written the
  * pages that failed (the finding of PostgreSQL known as "fsyncgate"); the owner must stop using the
  * files concerned.
  */
 public interface Disk extends AutoCloseable {
 
-    /** The names of the files and subdirectories, in their natural order. */
+    /** Returns the names of the files and subdirectories, in their natural order. */
     List<String> list() throws IOException;
 
-    /** Creates a file and opens it; fails where the name is taken. */
+    /** Creates a file and opens it; fails if the name is taken. */
     DiskFile create(String name) throws IOException;
 
-    /** Opens a file for reading and writing; fails where there is none. */
+    /** Opens a file for reading and writing; fails if there is none. */
     DiskFile open(String name) throws IOException;
 
     /**
@@ -34,13 +34,13 @@ public interface Disk extends AutoCloseable {
 
     /**
      * Opens a file for reading only. Where the system can, each read goes to the device, and leaves
-     * the page cache as it is. Positions and lengths are free.
+     * the page cache as it is. Positions and lengths need no alignment.
      */
     default DiskFile openUncached(String name) throws IOException {
         return open(name);
     }
 
-    /** Removes a file; fails where there is none. */
+    /** Removes a file; fails if there is none. */
     void delete(String name) throws IOException;
 
     /** Renames a file in one step, replacing a file that has the new name. */
@@ -50,12 +50,12 @@ public interface Disk extends AutoCloseable {
     void syncDirectory() throws IOException;
 
     /**
-     * Opens a directory inside this one, creating it where missing; its creation is durable when
-     * this returns. It is covered by the exclusive hold on this one and has to be closed before it.
+     * Opens a directory inside this one, creating it if missing; its creation is durable when this
+     * returns. It is covered by the exclusive hold on this one and has to be closed before it.
      */
     Disk subdirectory(String name) throws IOException;
 
-    /** Gives the directory free. Open files have to be closed before. */
+    /** Releases the directory. Open files must be closed first. */
     @Override
     void close() throws IOException;
 }

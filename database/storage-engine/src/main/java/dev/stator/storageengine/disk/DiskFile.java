@@ -15,7 +15,7 @@ public interface DiskFile extends AutoCloseable {
     /**
      * Fills the rest of the buffer from the given position.
      *
-     * @throws java.io.EOFException where the file ends before that
+     * @throws java.io.EOFException if the file ends before that
      */
     void read(ByteBuffer target, long position) throws IOException;
 
@@ -26,7 +26,7 @@ public interface DiskFile extends AutoCloseable {
      */
     void write(ByteBuffer source, long position) throws IOException;
 
-    /** Cuts the file. Not durable before {@link #sync}. */
+    /** Truncates the file. Not durable before {@link #sync}. */
     void truncate(long size) throws IOException;
 
     /** Returns when the content and the size of the file are durable. */

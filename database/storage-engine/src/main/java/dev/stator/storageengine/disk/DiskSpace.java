@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The room on the file system of a directory.
+ * The space on the file system of a directory.
  *
  * @param freeBytes what this process may still write there
  */
 public record DiskSpace(long freeBytes, long totalBytes) {
-    /** What any write needs; a disk with less is full, whatever an error is called. */
+    /** A disk with less free space counts as full, whatever an error's message is. */
     private static final long FREE_BYTES_MIN = 64 << 10;
 
-    /** Also of a directory that is not there yet. */
+    /** Returns the space for a directory, which need not exist yet. */
     public static DiskSpace of(Path directory) throws IOException {
         Path existing = directory.toAbsolutePath();
         while (!Files.exists(existing) && existing.getParent() != null) {
@@ -30,7 +30,7 @@ public record DiskSpace(long freeBytes, long totalBytes) {
         return new DiskSpace(file.getUsableSpace(), totalBytes);
     }
 
-    /** Returns false only where the system tells that less than so much is free. */
+    /** Returns false only if the system reports less free space than this. */
     public static boolean mayTake(Path directory, long bytes) {
         try {
             return of(directory).freeBytes >= bytes;
@@ -39,7 +39,7 @@ public record DiskSpace(long freeBytes, long totalBytes) {
         }
     }
 
-    /** Whether a write failed because there was no room, or no more of a quota. */
+    /** Returns whether a write failed because the disk was full or a quota was exceeded. */
     public static boolean isExhaustedBy(Throwable failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String message = String.valueOf(cause.getMessage());
@@ -51,7 +51,10 @@ public record DiskSpace(long freeBytes, long totalBytes) {
         return false;
     }
 
-    /** The same, where the system may speak another language. */
+    /**
+     * Returns whether a write failed for lack of space. It also checks the disk, since the system's
+     * messages may be in another language.
+     */
     public static boolean isExhaustedBy(Throwable failure, Path directory) {
         return isExhaustedBy(failure) || !mayTake(directory, FREE_BYTES_MIN);
     }

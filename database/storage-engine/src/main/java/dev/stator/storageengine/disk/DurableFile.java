@@ -8,12 +8,12 @@ import java.util.zip.CRC32C;
 
 /**
  * A small file that is replaced as a whole: after a crash it holds the old content or the new, and
- * which of them it is was decided when {@link #replace} returned. The new content is written under
- * a second name, synced, and renamed over the old.
+ * the new once {@link #replace} has returned. The new content is written under a second name,
+ * synced, and renamed over the old.
  *
  * <p>On disk: magic (8 bytes), format version of this envelope (4), length (4), CRC32C (4) over the
- * file's name, the version, the length and the content; then the content, whose own version is its
- * owner's affair. Numbers are big-endian.
+ * file's name, the version, the length and the content; then the content, which its owner versions
+ * separately. Numbers are big-endian.
  */
 public final class DurableFile {
     public static final int CONTENT_BYTES_MAX = 1 << 20;
@@ -31,16 +31,16 @@ public final class DurableFile {
         this.name = name;
     }
 
-    /** The name under which a replacement is prepared; a crash can leave it behind. */
+    /** Returns the name under which a replacement is prepared; a crash can leave it behind. */
     public static String unfinishedName(String name) {
         return name + UNFINISHED_SUFFIX;
     }
 
     /**
-     * The content, or nothing where the file was never written.
+     * Returns the content, or empty if the file was never written.
      *
-     * @throws DamagedFileException where the content is not what was written
-     * @throws OtherFormatException where another version wrote it
+     * @throws DamagedFileException if the content is not what was written
+     * @throws OtherFormatException if another version wrote it
      */
     public Optional<byte[]> read() throws IOException {
         return read(false);

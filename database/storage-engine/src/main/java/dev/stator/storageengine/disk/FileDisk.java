@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory of the file system. Interrupting a thread inside a call closes the file it uses (so
- * {@link FileChannel} has it), which the owner sees as a failure of the device.
+ * A directory of the file system. Interrupting a thread inside a call closes the file it uses (see
+ * {@link FileChannel}), which the owner sees as a failure of the device.
  */
 public final class FileDisk implements Disk {
     private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
@@ -29,8 +29,8 @@ public final class FileDisk implements Disk {
     public static final String DIRECT_PROPERTY = "stator.directFiles";
 
     /**
-     * What opens a file past the page cache; not part of the platform's standard interface. {@code
-     * -Dstator.directFiles=false} does without, as platforms do that have no such option.
+     * The option that bypasses the page cache, which is not part of the standard API. It is empty
+     * with {@code -Dstator.directFiles=false}, and on platforms that lack it.
      */
     private static final Optional<OpenOption> DIRECT =
             "false".equals(System.getProperty(DIRECT_PROPERTY))
@@ -42,7 +42,7 @@ public final class FileDisk implements Disk {
 
     private final Path directory;
 
-    /** Of a directory that somebody has open, or had. */
+    /** The name of the lock file in a directory that is or was open. */
     public static final String LOCK_FILE = DirectoryLock.FILE_NAME;
 
     private final @Nullable DirectoryLock lock;
@@ -53,8 +53,9 @@ public final class FileDisk implements Disk {
     }
 
     /**
-     * Only Linux makes a write with O_DSYNC durable. macOS leaves it in the cache of the drive,
-     * which {@link FileChannel#force} empties by F_FULLFSYNC.
+     * Returns the option for direct I/O on Linux, since only Linux makes a write with O_DSYNC
+     * durable. macOS leaves it in the cache of the drive, which {@link FileChannel#force} empties
+     * by F_FULLFSYNC.
      */
     static Optional<OpenOption> direct(String system) {
         if (!system.equals("Linux")) {
@@ -73,9 +74,9 @@ public final class FileDisk implements Disk {
     }
 
     /**
-     * Takes a directory, creating it where missing.
+     * Opens and locks a directory, creating it if it is missing.
      *
-     * @throws DirectoryLockedException where somebody holds it already
+     * @throws DirectoryLockedException if it is locked already
      */
     public static FileDisk open(Path directory) throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
@@ -83,7 +84,7 @@ public final class FileDisk implements Disk {
         return new FileDisk(absolute, DirectoryLock.acquire(absolute));
     }
 
-    /** Where the directory is, for what keeps files in it by other means. */
+    /** Returns the directory's path, for components that access its files directly. */
     public Path path() {
         return directory;
     }
@@ -196,7 +197,7 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /** Creates a directory and its parents where missing; durable when this returns. */
+    /** Creates a directory and its parents if missing; durable when this returns. */
     public static void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -212,7 +213,7 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /** Makes durable which entries a directory has. */
+    /** Makes a directory's entries durable. */
     public static void syncDirectory(Path directory) throws IOException {
         if (!SYNCS_DIRECTORIES) {
             return;

@@ -6,12 +6,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the files of a log begin with, {@value #BYTES} bytes, big-endian: magic (8), format version
- * (4), a mark (4: 0 or 1), identity of the node (16), number of the file (8), zeros, and in the
- * last 4 bytes a CRC32C of the rest.
+ * The header of the files of the WAL and the change log, {@value #BYTES} bytes, big-endian: magic
+ * (8), format version (4), a flag (4: 0 or 1), identity of the node (16), number of the file (8),
+ * zeros, and in the last 4 bytes a CRC32C of the rest.
  *
- * @param magic says what kind of file it is
- * @param flag means what that kind has it mean
+ * @param magic identifies the kind of file
+ * @param flag has a meaning that depends on the kind
  */
 public record FileHeader(long magic, int version, boolean flag, UUID node, long number) {
     public static final int BYTES = 64;
@@ -25,7 +25,7 @@ public record FileHeader(long magic, int version, boolean flag, UUID node, long 
         return bytes.putLong(number).putInt(CHECKSUM_AT, checksum(bytes)).clear();
     }
 
-    /** Null where the first bytes of a file are no header, or a damaged one. */
+    /** Decodes a header, or returns null if the bytes fail its checksum. */
     public static @Nullable FileHeader decode(ByteBuffer bytes) {
         if (checksum(bytes) != bytes.getInt(CHECKSUM_AT)) {
             return null;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Passes every call on to another directory. Subclasses say what becomes of the files that it
- * opens, and may change what other calls do.
+ * Forwards every call to another directory. Subclasses wrap the files that it opens, and may
+ * override other calls.
  */
 public abstract class ForwardingDisk implements Disk {
     protected final Disk disk;
@@ -14,7 +14,7 @@ public abstract class ForwardingDisk implements Disk {
         this.disk = disk;
     }
 
-    /** The file to hand out for one that was opened. */
+    /** Wraps a file that was opened. */
     protected abstract DiskFile opened(DiskFile file);
 
     @Override

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A directory in memory, for a node of which nothing outlasts the process. */
+/** A directory in memory, for a node that keeps nothing after its process ends. */
 public final class MemoryDisk implements Disk {
     private final TreeMap<String, Content> files = new TreeMap<>();
     private final TreeMap<String, MemoryDisk> directories = new TreeMap<>();

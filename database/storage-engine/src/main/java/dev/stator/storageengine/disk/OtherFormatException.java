@@ -2,13 +2,15 @@ package dev.stator.storageengine.disk;
 
 import java.io.IOException;
 
-/** A sound file of a format that this version does not read. */
+/** An intact file of a format that this version does not read. */
 public final class OtherFormatException extends IOException {
     private static final long serialVersionUID = 1L;
 
     /**
+     * Creates the error for a file.
+     *
      * @param found the version of the file's format
-     * @param known the one that is read
+     * @param known the version that this release reads
      */
     public OtherFormatException(String file, int found, int known) {
         super(

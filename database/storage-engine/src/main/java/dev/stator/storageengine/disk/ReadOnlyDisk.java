@@ -42,7 +42,7 @@ public final class ReadOnlyDisk implements Disk {
         return new FileDisk.ChannelFile(name, channel, false);
     }
 
-    /** Does not create it: listing a missing one fails. */
+    /** Opens a subdirectory without creating it. Listing a missing one fails. */
     @Override
     public Disk subdirectory(String name) {
         return new ReadOnlyDisk(directory.resolve(name), Optional.empty());

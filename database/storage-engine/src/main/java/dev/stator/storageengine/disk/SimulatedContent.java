@@ -59,7 +59,7 @@ final class SimulatedContent {
         unsynced.clear();
     }
 
-    /** A sync that failed: the writes stay in the cache and are taken for written. */
+    /** Simulates a failed sync: the writes stay in the cache, and count as written. */
     void forgetUnsynced() {
         forgotten |= !unsynced.isEmpty();
         unsynced.clear();

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A simulated directory in the hands of one process. */
+/** One process's handle on a simulated directory. */
 final class SimulatedDirectoryHandle implements Disk {
     private final SimulatedDirectory directory;
     private final SimulatedDisk.Hold hold;
@@ -87,7 +87,7 @@ final class SimulatedDirectoryHandle implements Disk {
     /**
      * An open file.
      *
-     * @param unitBytes of which positions and lengths of writes must be multiples
+     * @param unitBytes the alignment of the positions and lengths of writes
      */
     private record OpenFile(
             String name, SimulatedContent content, SimulatedDisk.Hold hold, int unitBytes)

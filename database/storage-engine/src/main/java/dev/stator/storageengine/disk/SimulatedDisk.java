@@ -10,21 +10,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that keeps apart what was synced and what only the page cache holds, and loses
- * the latter in a power failure as real ones do: a prefix of the writes survives, the last of them
- * torn, or any of their sectors, in no order. It draws nothing itself: what survives is decided by
- * the generator that the caller hands in.
+ * A disk in memory that separates synced data from data that only the page cache holds. A power
+ * failure loses unsynced data as on a real disk: either a prefix of the writes survives, with the
+ * last one torn, or any subset of their sectors. The caller's random generator decides what
+ * survives.
  *
- * <p>States: free, then {@link #open open} (one holder), and back to free when the holder closes
- * it, its process is killed, or the power fails. Whatever the former holder still has in its hands
- * fails with an IOException from then on. Paths of files in subdirectories are written with
- * slashes. Not thread-safe.
+ * <p>The disk is free or {@link #open open}, with one holder. It becomes free when the holder
+ * closes it, its process is killed, or the power fails. The former holder's handles then fail with
+ * an IOException.
+ *
+ * <p>Paths of files in subdirectories are written with slashes. Not thread-safe.
  */
 public final class SimulatedDisk {
     /** The unit in which unsynced writes survive out of order. */
     public static final int SECTOR_BYTES = 512;
 
-    /** A failure to come. */
+    /** A failure that can be injected. */
     public enum Fault {
         /**
          * The next sync of a file fails. The writes it would have made durable stay readable and
@@ -37,7 +38,7 @@ public final class SimulatedDisk {
         DIRECTORY_SYNC
     }
 
-    /** What a disk durably held at one moment, to be put back later. */
+    /** A snapshot of a disk's durable content, which can be restored later. */
     public static final class Image {
         private final SimulatedDirectory root;
 
@@ -53,9 +54,9 @@ public final class SimulatedDisk {
     private long syncs;
 
     /**
-     * Takes the disk.
+     * Opens the disk exclusively.
      *
-     * @throws DirectoryLockedException where it is held
+     * @throws DirectoryLockedException if it is held
      */
     public Disk open() throws IOException {
         if (hold != null) {
@@ -80,7 +81,7 @@ public final class SimulatedDisk {
         root.crash(choices);
     }
 
-    /** Cuts the power where nothing survives that was not synced. */
+    /** Cuts the power, and loses everything that was not synced. */
     public void crashLosingUnsynced() {
         endHold();
         root.loseUnsynced();
@@ -96,7 +97,7 @@ public final class SimulatedDisk {
         faults.put(fault, passing);
     }
 
-    /** Takes back the faults that have not struck. */
+    /** Cancels the faults that have not occurred yet. */
     public void disarm() {
         faults.clear();
     }
@@ -106,7 +107,7 @@ public final class SimulatedDisk {
         file(path).flipBit(bit);
     }
 
-    /** Cuts a file durably, as a damaged file system might. */
+    /** Truncates a file durably, as a damaged file system might. */
     public void truncate(String path, long size) throws IOException {
         file(path).truncate((int) size);
         file(path).sync();
@@ -126,23 +127,23 @@ public final class SimulatedDisk {
         root = new SimulatedDirectory();
     }
 
-    /** What would be found after a power failure that loses everything unsynced. */
+    /** Returns what would be found after a power failure that loses everything unsynced. */
     public Image image() {
         return new Image(root.copyOfDurable());
     }
 
-    /** Puts an older state back: a disk restored from a copy. The disk must be free. */
+    /** Restores an older state, as from a copy of the disk. The disk must be free. */
     public void restore(Image image) {
         requireFree();
         root = image.root.copyOfDurable();
     }
 
-    /** The names in a directory; the root's path is empty. */
+    /** Returns the names in a directory; the root's path is empty. */
     public List<String> list(String path) throws IOException {
         return directory(path).names();
     }
 
-    /** The content of a file as a running process sees it. */
+    /** Returns the content of a file as a running process sees it. */
     public byte[] content(String path) throws IOException {
         SimulatedContent content = file(path);
         byte[] bytes = new byte[content.size()];
@@ -150,7 +151,7 @@ public final class SimulatedDisk {
         return bytes;
     }
 
-    /** How many syncs of files have succeeded, for tests of how many a piece of work needs. */
+    /** Returns the number of successful file syncs, for tests. */
     public long syncs() {
         return syncs;
     }
@@ -188,7 +189,7 @@ public final class SimulatedDisk {
         }
     }
 
-    /** The tenure of one process over the disk. */
+    /** One process's exclusive use of the disk. */
     final class Hold {
         private boolean ended;
 

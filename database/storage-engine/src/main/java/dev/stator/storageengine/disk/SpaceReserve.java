@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Files that only occupy space, so that no other program can take it. A node deletes them one by
- * one when the disk is full, to start, to elect leaders and to delete tables. Used by any thread.
+ * one when the disk is full, to start, to elect leaders and to delete tables. Any thread may call.
  */
 public final class SpaceReserve {
     public static final int FILE_BYTES = 4 << 20;
@@ -24,12 +24,12 @@ public final class SpaceReserve {
     private final Path directory;
     private final TreeSet<Path> files = new TreeSet<>();
 
-    /** The files that an earlier run has not completed. */
+    /** The files that an earlier incarnation has not completed. */
     private final List<Path> unfinished = new ArrayList<>();
 
     /**
-     * Takes over the files of an earlier run, and changes nothing. The directory is created with
-     * the first file.
+     * Takes over the files of an earlier incarnation, and changes nothing. The directory is created
+     * with the first file.
      */
     public SpaceReserve(Path directory) throws IOException {
         this.directory = directory;
@@ -91,7 +91,7 @@ public final class SpaceReserve {
         }
     }
 
-    /** Deletes a file, and returns false where none is left. */
+    /** Deletes a file, and returns false if none is left. */
     public synchronized boolean release() throws IOException {
         if (deleteUnfinished()) {
             return true;
@@ -103,7 +103,7 @@ public final class SpaceReserve {
         return file != null;
     }
 
-    /** Returns whether there were any. */
+    /** Deletes the incomplete files, and returns whether there were any. */
     private synchronized boolean deleteUnfinished() throws IOException {
         boolean hadAny = !unfinished.isEmpty();
         while (!unfinished.isEmpty()) {
@@ -112,7 +112,7 @@ public final class SpaceReserve {
         return hadAny;
     }
 
-    /** Returns whether a write to the reserve's disk has failed for want of room. */
+    /** Returns whether a write to the reserve's disk has failed for lack of space. */
     public boolean wouldHelp(IOException failure) {
         return DiskSpace.isExhaustedBy(failure, directory);
     }

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 final class UnsyncedPages {
     private static final int PAGE_BYTES = DiskFile.PAGE_BYTES;
 
-    /** One write in so many takes a page to the device. */
+    /** One in this many writes sends a page to the device early. */
     private static final int EARLY_WRITE_ONE_IN = 8;
 
     private final RandomGenerator random;
@@ -22,7 +22,7 @@ final class UnsyncedPages {
     private boolean opened;
     private long size;
 
-    /** Up to here the device has what the file holds besides these pages. */
+    /** Below this offset the device has the file's content, except for the unsynced pages. */
     private long deviceEnd;
 
     private String deviceName;
@@ -32,7 +32,7 @@ final class UnsyncedPages {
         this.random = random;
     }
 
-    /** The name that the file has on the device. */
+    /** Returns the name that the file has on the device. */
     synchronized String deviceName() {
         return deviceName;
     }
@@ -95,7 +95,7 @@ final class UnsyncedPages {
         size = Math.max(size, at);
     }
 
-    /** Now and then writes one page of a stretch that was just changed. */
+    /** Now and then writes one page of a range that was just changed. */
     synchronized void writeEarly(DiskFile device, long from, long to) throws IOException {
         if (to > from && random.nextInt(EARLY_WRITE_ONE_IN) == 0) {
             writePage(device, random.nextLong(from, to) / PAGE_BYTES);

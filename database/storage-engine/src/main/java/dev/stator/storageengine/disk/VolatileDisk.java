@@ -14,12 +14,12 @@ import java.util.random.RandomGenerator;
  * power fails: written pages and changed names stay in the memory of the process until they are
  * synced. So SIGKILL stands for a power failure in tests with real processes.
  *
- * <p>On the device a new file has a name of its own until the directory is synced.
+ * <p>On the device a new file has a temporary name until the directory is synced.
  */
 public final class VolatileDisk implements Disk {
     private static final String NAMELESS = "unsynced-";
 
-    /** Which syncs do what they say. */
+    /** Which syncs take effect. */
     public enum Syncs {
         ALL,
         /**
@@ -143,7 +143,7 @@ public final class VolatileDisk implements Disk {
         return known;
     }
 
-    /** What was not synced by now is lost. */
+    /** Closes the directory. Unsynced data is lost. */
     @Override
     public void close() throws IOException {
         disk.close();

@@ -3,66 +3,85 @@ package dev.stator.storageengine.store;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many bytes a second the flushes and compactions of a store may read and write, and how many
- * of old files it may delete. At full speed each of these takes a processor and the disk from the
- * clients for as long as it lasts. So they are spread over time while nothing is at stake, and
- * become faster with whatever is.
+ * Computes the rate limit for a store's flushes, compactions and file deletions. At full speed each
+ * of them takes a processor and the disk from the clients. So the rate is low by default, and rises
+ * with the write rate, the compaction debt, slowed reads, and a lack of disk space.
  */
 final class BackgroundRate {
     static final long BYTES_PER_SECOND_MIN = 8L << 20;
 
-    /** More than two threads can do. RocksDB keeps what a period has not used, so not far more. */
+    /**
+     * The highest rate, which is more than two threads reach. It is not far more, since RocksDB
+     * carries unused tokens over.
+     */
     static final long BYTES_PER_SECOND_MAX = 2L << 30;
 
-    /** A flush is that much faster than the writes that fill the next memtable. */
+    /** A flush runs at this multiple of the rate of the writes that fill the next memtable. */
     private static final int WRITE_RATE_FACTOR = 8;
 
-    /** Writes of so long ago count for 1/e. A member that catches up writes in a burst. */
+    /**
+     * The time constant of the average write rate: writes of this age count 1/e. A member that
+     * catches up writes in a burst.
+     */
     private static final double RECENT_SECONDS = 2;
 
-    /** A level that is too large slows no read down, so its compactions can take their time. */
+    /**
+     * The time allowed for the pending compactions. A level that is too large slows no read down.
+     */
     private static final int PENDING_SECONDS = 300;
 
-    /** Deleted ranges are no pending bytes, and are read before their room is free. */
+    /**
+     * The time allowed for reading the whole store. Deleted ranges do not count as pending bytes,
+     * but must be read before their space is free.
+     */
     private static final int WHOLE_STORE_SECONDS = 3_600;
 
     /**
-     * RocksDB compacts level 0 from here on. While gets read files, each further one doubles the
-     * rate.
+     * RocksDB compacts level 0 from this many files on. While gets read files, each further file
+     * doubles the rate.
      */
     static final int LEVEL0_FILES_DUE = 4;
 
-    /** A get that has read a file counts for so long. */
+    /** For how long gets count as reading files after one has done so. */
     private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Each further one doubles the rate. */
+    /** Each file in level 0 beyond this number doubles the rate. */
     private static final int LEVEL0_FILES_NORMAL = 8;
 
-    /** Copies wait from here on, and the rate is the highest. RocksDB slows writes from 20 on. */
+    /**
+     * From this many files in level 0 on, ingestion waits and the rate is the highest. RocksDB
+     * slows writes from 20 on.
+     */
     static final int LEVEL0_FILES_MAX = 12;
 
-    /** With less room on the disk, what compactions free is needed at once. */
+    /**
+     * With less free space the rate is the highest, since the space that compactions free is needed
+     * at once.
+     */
     static final long FREE_BYTES_MIN = 1L << 30;
 
     /**
-     * While tombstones or level 0 slow reads down. The upper levels are compacted in seconds at
-     * this rate.
+     * The rate while tombstones or level 0 slow reads down. The upper levels are compacted in
+     * seconds at this rate.
      */
     static final long BYTES_PER_SECOND_URGENT = 64L << 20;
 
-    /** Long enough for the next flush to come, and for the compactions that follow it. */
+    /**
+     * How long compaction stays urgent: enough for the next flush and the compactions that follow
+     * it.
+     */
     private static final long URGENT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** So many deletes within the time of a hurry begin one. */
+    /** This many deletes within {@link #URGENT_NANOS} make compaction urgent. */
     private static final long URGENT_DELETES = 10_000;
 
     /**
-     * What a store has to do, and its room for that.
+     * A store's outstanding work, and the space for it.
      *
-     * @param level0Files of level 0, which every read asks
-     * @param pendingBytes that compactions have to write until all levels have their size
-     * @param storedBytes in all files
-     * @param freeBytes of the disk
+     * @param level0Files the files in level 0, which every read checks
+     * @param pendingBytes what compactions must write until all levels have their target size
+     * @param storedBytes the size of all files
+     * @param freeBytes the disk's free space
      */
     record Debt(long level0Files, long pendingBytes, long storedBytes, long freeBytes) {
         boolean lacksSpace() {
@@ -84,7 +103,7 @@ final class BackgroundRate {
         readUntilNanos = nowNanos;
     }
 
-    /** A get has read a file, after it has asked all those of level 0. */
+    /** Notes that a get has read a file, after checking all files in level 0. */
     void onRead(long nowNanos) {
         readUntilNanos = nowNanos + READ_NANOS;
     }
@@ -114,7 +133,10 @@ final class BackgroundRate {
     }
 
     /**
-     * @param flushBytes of a flush under way, which is to take a second, or two beside a compaction
+     * Returns the current rate.
+     *
+     * @param flushBytes the size of a running flush, which should take a second, or two beside a
+     *     compaction
      */
     long bytesPerSecond(Debt debt, long flushBytes, long nowNanos) {
         if (debt.lacksSpace() || debt.level0Files() >= LEVEL0_FILES_MAX) {

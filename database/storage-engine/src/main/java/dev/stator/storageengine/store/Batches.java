@@ -17,7 +17,10 @@ final class Batches {
 
     private Batches() {}
 
-    /** All batches are written together, so only the last position of a group is ever seen. */
+    /**
+     * Returns each group's last batch. All batches are written together, so only its position is
+     * ever visible.
+     */
     static Collection<StoreBatch> lastOfEachGroup(List<StoreBatch> batches) {
         Map<Long, StoreBatch> last = new LinkedHashMap<>();
         for (StoreBatch batch : batches) {
@@ -36,7 +39,9 @@ final class Batches {
         return deletes;
     }
 
-    /** For the batch to be built in one piece: its memory grows by being copied. */
+    /**
+     * Estimates the size of RocksDB's batch, so that it is allocated once: growing it copies it.
+     */
     static int expectedBytes(List<StoreBatch> batches) {
         long bytes = 0;
         for (StoreBatch batch : batches) {

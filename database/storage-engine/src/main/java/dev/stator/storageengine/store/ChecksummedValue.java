@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A value as it is stored: its bytes, then a CRC32C (4 bytes, big-endian) over the key and them, so
- * that a value that comes to lie under another key is found as well.
+ * The stored form of a value: its bytes, then a CRC32C (4 bytes, big-endian) of key and value. So a
+ * value under the wrong key is detected too.
  */
 final class ChecksummedValue {
     private static final int CHECKSUM_BYTES = 4;
@@ -20,7 +20,7 @@ final class ChecksummedValue {
         return stored;
     }
 
-    /** The bytes that a value takes with its checksum. */
+    /** Returns the bytes that a value takes with its checksum. */
     static int sizeOf(StoreValue value) {
         return value.length() + CHECKSUM_BYTES;
     }
@@ -34,7 +34,7 @@ final class ChecksummedValue {
         return decode(key, stored, stored.length);
     }
 
-    /** Of the first bytes of an array, which the result does not share. */
+    /** Verifies the first bytes of an array, and returns a copy of the value. */
     static byte[] decode(byte[] key, byte[] stored, int storedBytes) throws CorruptItemException {
         int length = storedBytes - CHECKSUM_BYTES;
         if (length < 0) {

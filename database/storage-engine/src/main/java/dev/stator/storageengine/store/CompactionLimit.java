@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.rocksdb.SstFileManager;
 
 /**
- * Keeps RocksDB from beginning a compaction for which the disk has no room. By itself it checks the
- * free space only after a compaction has filled the disk.
+ * Keeps RocksDB from beginning a compaction for which the disk has no space. By itself it checks
+ * the free space only after a compaction has filled the disk.
  *
  * <p>RocksDB begins a compaction where its files, the inputs of all compactions and a buffer
  * together stay below a maximum ({@code SstFileManagerImpl::EnoughRoomForCompaction}), and asks
@@ -23,7 +23,9 @@ final class CompactionLimit {
     private long droppedBytes;
     private boolean isPaused;
 
-    /** To be made before the database opens, which begins the compactions that are due. */
+    /**
+     * Must be created before the database opens, since opening starts the compactions that are due.
+     */
     CompactionLimit(SstFileManager files, Path directory) {
         this.files = files;
         File[] found = Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0]);
@@ -32,19 +34,19 @@ final class CompactionLimit {
         allowUpTo(Arrays.stream(found).mapToLong(File::length).sum() + availableBytes);
     }
 
-    /** Compactions may write so much from now on. */
+    /** Sets how much compactions may write from now on. */
     synchronized void setAvailable(long bytes) {
         availableBytes = bytes;
         apply();
     }
 
-    /** Compactions may read so much more, since they will not write it again. */
+    /** Sets how much more compactions may read, because they drop it and do not write it again. */
     synchronized void setDropped(long bytes) {
         droppedBytes = bytes;
         apply();
     }
 
-    /** While it is paused no compaction begins; those under way go on. */
+    /** Pauses or resumes the start of compactions. Running ones continue. */
     synchronized void setPaused(boolean paused) {
         isPaused = paused;
         apply();

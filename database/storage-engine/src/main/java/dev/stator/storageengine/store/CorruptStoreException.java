@@ -1,8 +1,8 @@
 package dev.stator.storageengine.store;
 
 /**
- * Content of the store is damaged: a part of a file does not match its checksum. Reads that do not
- * meet it are sound.
+ * Content of the store is damaged: a part of a file does not match its checksum. Reads of other
+ * parts are still correct.
  */
 public class CorruptStoreException extends StoreException {
     private static final long serialVersionUID = 1L;

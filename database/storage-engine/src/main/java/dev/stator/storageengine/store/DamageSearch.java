@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Finds where a damaged stretch of a store begins and ends, by trial reads.
+ * Finds where a damaged range of a store begins and ends, by trial reads.
  *
  * <p>The ends are those that the file's index has for the damaged block, which lie between rows. If
  * they were the neighbouring rows, two replicas that have lost adjacent blocks would both lack the
  * keys between the two, and neither could tell the other that there is no row.
  */
 final class DamageSearch {
-    /** Above every key of a store. */
+    /** A key above every key of a store. */
     static final byte[] END = {
         (byte) 0xFF,
         (byte) 0xFF,
@@ -25,17 +25,17 @@ final class DamageSearch {
         (byte) 0xFF
     };
 
-    /** Longer than any key of a store. */
+    /** A length above that of any key of a store. */
     private static final int KEY_BYTES_MAX = 8_192;
 
-    /** A bound that goes on with so many bytes 0xFF is taken to go on for ever. */
+    /** A bound that ends in this many bytes 0xFF is treated as if they continued for ever. */
     private static final int TOP_BYTES_MAX = 16;
 
     private static final int TOP = 0xFF;
 
     private final UnreadableRanges.Rows rows;
 
-    /** True of all keys up to some key, and false above. */
+    /** A condition that is true for all keys up to some key, and false above it. */
     private interface Condition {
         boolean holds(byte[] key) throws IOException;
     }
@@ -45,9 +45,9 @@ final class DamageSearch {
     }
 
     /**
-     * Returns the first range that cannot be read, of a scan that has failed.
+     * Returns the first unreadable range after a scan has failed.
      *
-     * @param from behind the last row that the scan has given
+     * @param from the key after the last row that the scan has returned
      */
     StoreRange firstFrom(byte[] from) throws IOException {
         byte[] begin =
@@ -60,7 +60,10 @@ final class DamageSearch {
         return new StoreRange(begin, endOfDamageAt(begin));
     }
 
-    /** The search stays below a readable key nearby, or it might end in other damage. */
+    /**
+     * Returns where the damage ends. The search stays below a readable key nearby, since it might
+     * otherwise end in other damage.
+     */
     private byte[] endOfDamageAt(byte[] begin) throws IOException {
         byte[] readable = END;
         for (int length = begin.length; length > 0; length--) {
@@ -79,7 +82,7 @@ final class DamageSearch {
         return isAbove(end, begin) ? end : StoreRange.after(begin);
     }
 
-    /** Whether a scan gets to the first row of the range, or to its end. */
+    /** Returns whether a scan gets to the first row of the range, or to its end. */
     private boolean reads(StoreRange range) throws IOException {
         try {
             rows.scan(range, (_, _) -> false);
@@ -112,7 +115,7 @@ final class DamageSearch {
         return key.length >= KEY_BYTES_MAX || key.length - lengthBelowTop(key) >= TOP_BYTES_MAX;
     }
 
-    /** Without the bytes 0xFF at its end. */
+    /** Returns a key's length without its trailing bytes 0xFF. */
     private static int lengthBelowTop(byte[] key) {
         int length = key.length;
         while (length > 0 && key[length - 1] == (byte) TOP) {

@@ -7,10 +7,10 @@ import java.util.List;
 
 /**
  * The keys at which reads of a store have met damage, until a range delete covers them. They are in
- * memory only: after a restart the next read finds them again. Used by any thread.
+ * memory only: after a restart the next read finds them again. Any thread may call.
  */
 final class FailedKeys {
-    /** Further ones are noted once some of these are repaired. */
+    /** The most keys that are recorded. Further ones are recorded once some are repaired. */
     private static final int KEYS_MAX = 256;
 
     private volatile StoreRanges keys = StoreRanges.NONE;
@@ -21,7 +21,7 @@ final class FailedKeys {
         }
     }
 
-    /** The store has written these batches. */
+    /** Forgets the keys that the range deletes of written batches cover. */
     void written(List<StoreBatch> batches) {
         if (!keys.isEmpty()) {
             synchronized (this) {

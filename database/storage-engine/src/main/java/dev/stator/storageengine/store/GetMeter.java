@@ -2,13 +2,13 @@ package dev.stator.storageengine.store;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the reads of single keys of a store. For any thread. */
+/** Counts the reads of single keys of a store. Any thread may call. */
 final class GetMeter {
     private final LongAdder cacheHits = new LongAdder();
     private final LongAdder cacheMisses = new LongAdder();
     private final LongAdder readBytes = new LongAdder();
 
-    /** A get has been answered, and has read so many bytes from files. */
+    /** Counts a get that has read the given bytes from files. */
     void count(long bytes) {
         if (bytes == 0) {
             cacheHits.increment();

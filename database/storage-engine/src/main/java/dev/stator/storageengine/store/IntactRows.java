@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The first rows of a range that a store's files can give, and the damage that follows them.
+ * The first rows of a range that can be read, and the damage that follows them.
  *
  * @param rows all rows of the range below {@code end}
  * @param lostTo is present if the keys from {@code end} up to this one cannot be read
@@ -17,7 +17,7 @@ import java.util.Optional;
 public record IntactRows(List<StoreWrite.Put> rows, byte[] end, Optional<byte[]> lostTo) {
     private static final int STEP_BYTES = 1 << 20;
 
-    /** Returns the key at which reading goes on. */
+    /** Returns the key at which reading continues. */
     public byte[] next() {
         return lostTo.orElse(end);
     }
@@ -51,7 +51,7 @@ public record IntactRows(List<StoreWrite.Put> rows, byte[] end, Optional<byte[]>
             cursor = StoreRange.after(key);
         }
 
-        /** Takes rows until the step is full, and returns false where damage comes first. */
+        /** Takes rows until the step is full, and returns false if damage comes first. */
         boolean takeUpTo(byte[] end) throws IOException {
             try {
                 store.scanStored(
@@ -69,7 +69,10 @@ public record IntactRows(List<StoreWrite.Put> rows, byte[] end, Optional<byte[]>
             return true;
         }
 
-        /** Other files may have rows before the damaged block; the next step meets it again. */
+        /**
+         * Skips the damaged range. If other files have rows before it, these are returned, and the
+         * next step finds the damage again.
+         */
         IntactRows skipDamage(byte[] end) throws IOException {
             StoreRange lost = new DamageSearch(store::scanStored).firstFrom(cursor);
             takeUpTo(lower(lost.from(), end));
@@ -83,7 +86,10 @@ public record IntactRows(List<StoreWrite.Put> rows, byte[] end, Optional<byte[]>
                     : ended();
         }
 
-        /** A scan of a block's last key looks into the next block, and a get does not. */
+        /**
+         * Reads one row by a get. A scan of a block's last key also reads the next block, and a get
+         * does not.
+         */
         private void takeByGet(byte[] key) throws IOException {
             byte[] value;
             try {

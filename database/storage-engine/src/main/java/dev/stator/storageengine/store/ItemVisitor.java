@@ -7,7 +7,7 @@ public interface ItemVisitor {
     /**
      * Takes an item; the arrays are the visitor's to keep.
      *
-     * @return whether the scan shall go on
+     * @return whether the scan shall continue
      */
     boolean visit(byte[] key, byte[] value);
 }

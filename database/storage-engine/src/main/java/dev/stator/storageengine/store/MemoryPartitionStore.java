@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in memory: for runs that keep nothing, and the twin of the one on disk in simulations. It
+ * A store in memory: for clusters that keep nothing, and instead of RocksDB in simulations. It
  * keeps its state after each write since the last flush, so that {@link #crash} can go back to any
  * of them; as its maps are persistent, a state costs the paths that the write changed.
  */
@@ -83,7 +83,10 @@ public final class MemoryPartitionStore implements PartitionStore {
     /** Counts the writes. */
     private long writes;
 
-    /** Rows that are durable, though the state after so many writes is the first that has them. */
+    /**
+     * Ingested rows. They are durable at once, but only the states from the given write on contain
+     * them.
+     */
     private record Ingested(long afterWrites, List<StoreWrite> rows) {}
 
     private final ArrayDeque<Ingested> ingested = new ArrayDeque<>();
@@ -120,7 +123,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         }
     }
 
-    /** How many of the latest writes a crash may still lose. */
+    /** Returns how many of the latest writes a crash may still lose. */
     public synchronized int unflushedWrites() {
         return unflushed.size();
     }
@@ -143,7 +146,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         return withIngested(survived);
     }
 
-    /** A store with a state that the writes which are still unflushed come after. */
+    /** Returns a store with a surviving state, plus the rows that were ingested after it. */
     private MemoryPartitionStore withIngested(State survived) {
         State state = survived;
         for (Ingested file : ingested) {
@@ -154,7 +157,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         return new MemoryPartitionStore(state);
     }
 
-    /** A store that holds what a crash would certainly leave of this one now. */
+    /** Returns a store that holds what a crash would certainly leave of this one now. */
     public synchronized MemoryPartitionStore copyOfDurable() {
         return withIngested(durable);
     }
@@ -198,7 +201,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         amend(new State(current.items, current.positions, left));
     }
 
-    /** The change becomes a part of the last write. */
+    /** Changes the state as a part of the last write. */
     private void amend(State changed) {
         current = changed;
         if (unflushed.isEmpty()) {

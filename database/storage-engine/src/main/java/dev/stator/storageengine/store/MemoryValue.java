@@ -12,10 +12,10 @@ import java.util.Arrays;
  * @param checksum over the key and the value
  */
 record MemoryValue(StoreValue value, int checksum) {
-    /** Of an array that holds more than this many times the value, the value is copied. */
+    /** The value is copied if its array is more than this multiple of its size. */
     private static final int ARRAY_FACTOR_MAX = 2;
 
-    /** Whatever the value: what an entry says besides its item. */
+    /** The additional bytes that an array may have, for the fields of an entry besides its item. */
     private static final int ARRAY_OVERHEAD_BYTES = 256;
 
     static MemoryValue of(byte[] key, StoreValue value) {
@@ -25,14 +25,14 @@ record MemoryValue(StoreValue value, int checksum) {
         return new MemoryValue(kept, ChecksummedValue.checksum(key, kept));
     }
 
-    /** From the form that {@link ChecksummedValue} describes, right or wrong. */
+    /** Parses the format of {@link ChecksummedValue}, without verifying the checksum. */
     static MemoryValue parse(byte[] stored) {
         int length = stored.length - Integer.BYTES;
         return new MemoryValue(
                 new StoreValue(stored, 0, length), ByteBuffer.wrap(stored).getInt(length));
     }
 
-    /** In the form that {@link ChecksummedValue} describes. */
+    /** Returns the value in the format of {@link ChecksummedValue}. */
     byte[] encode() {
         return ByteBuffer.allocate(value.length() + Integer.BYTES)
                 .put(value.array(), value.from(), value.length())
@@ -40,7 +40,7 @@ record MemoryValue(StoreValue value, int checksum) {
                 .array();
     }
 
-    /** A copy of the value, if it is what was stored under the key. */
+    /** Verifies the checksum, and returns a copy of the value. */
     byte[] read(byte[] key) throws CorruptItemException {
         if (checksum != ChecksummedValue.checksum(key, value)) {
             throw new CorruptItemException(key);

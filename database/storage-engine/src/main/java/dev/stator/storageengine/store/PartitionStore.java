@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It has no log of its own: a write is lost in a crash until a flush contains it, and is then
  * applied again from the replicated log. What a crash leaves is always the result of a prefix of
  * the writes, items and positions together, so the positions found at the next opening tell each
- * group where to go on. Only {@linkplain #ingest ingested} rows stand outside that order. May be
+ * group where to continue. Only {@linkplain #ingest ingested} rows stand outside that order. May be
  * called from any thread; the writes of one group come from one owner, in the order of its log.
  */
 public interface PartitionStore extends StoreReader, AutoCloseable {
@@ -26,34 +26,34 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
      * Applies batches in their order, all of them or none, together with their positions. Visible
      * to readers when this returns.
      *
-     * @throws StoreFullException where the disk has no room; so do flushes and ingestions
-     * @throws StoreException where the storage engine fails; the store is then of no use any more
+     * @throws StoreFullException if the disk has no space; so do flushes and ingestions
+     * @throws StoreException if the storage engine fails; the store is then of no use any more
      */
     void write(List<StoreBatch> batches) throws IOException;
 
-    /**
-     * The value of a key, if that can be told without reading from the disk: by a thread that must
-     * not wait for one.
-     */
+    /** Returns a key's value if that needs no disk read. It is for threads that must not block. */
     MemoryRead getFromMemory(byte[] key) throws IOException;
 
-    /** What memory tells of a key. */
+    /** The result of a read from memory. */
     sealed interface MemoryRead {
-        /** This is its value; null where it has none. */
+        /** The key's value, or null if it has none. */
         record Known(byte @Nullable [] value) implements MemoryRead {}
 
-        /** Only the disk can tell. */
+        /** The read needs the disk. */
         record OnDisk() implements MemoryRead {}
     }
 
-    /** Empty for a store that has no files, or cannot tell at the moment. Never waits. */
+    /**
+     * Returns the store's metrics; empty if it has no files, or cannot report them now. Never
+     * waits.
+     */
     default Optional<StoreStatus> status() {
         return Optional.empty();
     }
 
     /**
-     * Tells the store how much its compactions may write, and lets it give back the space of groups
-     * that were removed. To be called several times a second, by one thread; it waits for no work.
+     * Sets how much compactions may write, and lets the store reclaim the space of removed groups.
+     * One thread calls it several times a second. It does not wait for that work.
      */
     default StoreSpace fitInto(long compactionBytesMax) throws IOException {
         return StoreSpace.NONE;
@@ -69,17 +69,18 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
     /** Reads the files that hold the positions in the same way. */
     default void checkFilesOfPositions() throws IOException {}
 
-    /** The store as it is now, to read from. */
+    /** Returns a consistent view of the store's current state. */
     StoreView view();
 
     /**
-     * The position of every group: after opening, the durable ones; later, what was written last.
+     * Returns the position of every group: after opening, the durable ones; later, what was written
+     * last.
      */
     SortedMap<Long, StorePosition> appliedPositions();
 
     /**
      * Makes durable everything written before the call, and returns the positions that are durable
-     * now. Takes as long as writing the content of memory takes; meant for a thread of its own.
+     * now. Takes as long as writing the memtables; meant for a thread of its own.
      */
     SortedMap<Long, StorePosition> flush() throws IOException;
 
@@ -87,41 +88,49 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
     StoreFile newFile();
 
     /**
-     * Adds the rows of a finished file of this store, behind all writes so far, and uses the file
-     * up. They are durable at once, also where a crash loses writes that came before them.
+     * Adds the rows of a finished file of this store, after all writes so far, and consumes the
+     * file. They are durable at once, even if a crash loses writes that came before them.
      *
      * @throws StoreException as {@link #write} does
      */
     void ingest(StoreFile file) throws IOException;
 
-    /** The keys that are known to be unreadable, until a range delete covers them. Never waits. */
+    /**
+     * Returns the keys that are known to be unreadable, until a range delete covers them. Never
+     * waits.
+     */
     default StoreRanges damage() {
         return StoreRanges.NONE;
     }
 
-    /** No replica has these damaged keys: from now on the store is taken to have no rows there. */
+    /** Forgets damaged ranges that belong to no replica. They count as empty from now on. */
     default void forget(StoreRanges damage) throws IOException {}
 
-    /** Whether a damaged file was met, and {@link #damage} may lack its keys. Never waits. */
+    /**
+     * Returns whether a damaged file was met, and {@link #damage} may lack its keys. Never waits.
+     */
     default boolean isBeingSalvaged() {
         return false;
     }
 
-    /** The store is about to be closed: writes and flushes fail rather than wait for a salvage. */
+    /** Prepares for closing: writes and flushes fail from now on rather than wait for a salvage. */
     default void stopSalvage() {}
 
-    /** Whether damaged files were set aside, and are still kept. */
+    /** Returns whether damaged files were set aside, and are still kept. */
     default boolean wasReplaced() {
         return false;
     }
 
-    /** Every replica has its items, durably: unless there is damage, the files set aside can go. */
+    /**
+     * Reports that every replica has its items durably. Unless there is damage, the files that were
+     * set aside are deleted.
+     */
     default void onAllReplicasIntact() throws IOException {}
 
     /**
      * Flushes and closes. Waits for reads under way and for open views.
      *
-     * @throws StoreException where views stay open for longer than {@link #CLOSE_MILLIS_MAX}
+     * @throws StoreException if views stay open for longer than {@link #CLOSE_MILLIS_MAX}
      */
     @Override
     void close() throws IOException;

@@ -11,21 +11,20 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * Batches on their way to a store, which will write them together: so what a later one of a group
- * overwrites need not be written, and is forgotten here.
+ * Collects batches that a store will write together, and drops the writes that a later batch of the
+ * same group overwrites.
  *
- * <p>Relies on what holds for a store: a key belongs to one group at a time, and changes hands only
- * by batches that remove ranges or split. What came before such a batch is not merged with what
- * comes after it.
+ * <p>A key belongs to one group at a time, and changes its group only by a batch that removes
+ * ranges or splits. So nothing is merged across such a batch.
  *
- * <p>Single owner.
+ * <p>One thread owns it.
  */
 public final class PendingBatches {
     private List<StoreBatch> merged = new ArrayList<>();
     private final SequencedMap<Long, Merging> merging = new LinkedHashMap<>();
     private long sizeBytes;
 
-    /** What has come of a group since the last batch that removed ranges. */
+    /** A group's writes since the last batch that removed ranges. */
     private static final class Merging {
         private final Map<Bytes, StoreWrite> newest = new HashMap<>();
         private StoreBatch last;
@@ -44,7 +43,7 @@ public final class PendingBatches {
         }
     }
 
-    /** The next batch, after all that were added before. */
+    /** Adds a batch after all earlier ones. */
     public void add(StoreBatch batch) {
         if (batch.removesPosition()
                 || !batch.rangeDeletes().isEmpty()
@@ -72,12 +71,12 @@ public final class PendingBatches {
         return merged.isEmpty() && merging.isEmpty();
     }
 
-    /** What is to be written, in bytes of keys and values. */
+    /** Returns the size of the keys and values that are to be written. */
     public long sizeBytes() {
         return sizeBytes;
     }
 
-    /** Gives away all that was added, in an order in which it can be written. */
+    /** Removes and returns all batches, in an order in which they can be written. */
     public List<StoreBatch> take() {
         endMerging();
         List<StoreBatch> taken = merged;

@@ -21,7 +21,7 @@ final class PersistentMap<V> {
     private record Node<V>(
             byte[] key, V value, int size, @Nullable Node<V> left, @Nullable Node<V> right) {}
 
-    /** Receives entries; returns whether the walk shall go on. */
+    /** Receives entries; returns whether the walk shall continue. */
     @FunctionalInterface
     interface Visitor<V, E extends Exception> {
         boolean visit(byte[] key, V value) throws E;
@@ -136,7 +136,9 @@ final class PersistentMap<V> {
                 : balance(node, node.left, insert(node.right, key, value));
     }
 
-    /** A node over two trees of which one may be heavier by one entry than balance allows. */
+    /**
+     * Returns a node over two trees of which one may be heavier by one entry than balance allows.
+     */
     private static <V> Node<V> balance(
             Node<V> middle, @Nullable Node<V> left, @Nullable Node<V> right) {
         if (right != null && isTooHeavy(right, left)) {
@@ -174,7 +176,7 @@ final class PersistentMap<V> {
                 withChildren(middle, inner.right, right));
     }
 
-    /** A tree of any two trees and an entry between them. */
+    /** Joins any two trees and an entry between them. */
     private static <V> Node<V> link(
             Node<V> middle, @Nullable Node<V> left, @Nullable Node<V> right) {
         if (left == null) {
@@ -204,7 +206,7 @@ final class PersistentMap<V> {
                 : balance(tree, tree.left, insertLast(entry, tree.right));
     }
 
-    /** A tree of any two trees, all keys of the one below those of the other. */
+    /** Joins any two trees. All keys of the left one must be below those of the right one. */
     private static <V> @Nullable Node<V> merge(@Nullable Node<V> left, @Nullable Node<V> right) {
         if (right == null) {
             return left;
@@ -238,7 +240,7 @@ final class PersistentMap<V> {
                 : link(tree, from(tree.left, bound), tree.right);
     }
 
-    /** The depth of the deepest entry, for the test of balance. */
+    /** Returns the depth of the deepest entry, for the test of balance. */
     int depth() {
         return depth(root);
     }

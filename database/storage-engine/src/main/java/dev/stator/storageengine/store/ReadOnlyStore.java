@@ -53,7 +53,7 @@ public final class ReadOnlyStore implements AutoCloseable {
         return store.appliedPositions();
     }
 
-    /** Reads the first rows of a range that is not empty. A hole counts as damage. */
+    /** Reads the first rows of a range that is not empty. An unreadable range counts as damage. */
     public IntactRows read(StoreRange range) throws IOException {
         List<StoreRange> unreadable = store.unreadable().keys().within(range);
         if (unreadable.isEmpty()) {
@@ -65,7 +65,9 @@ public final class ReadOnlyStore implements AutoCloseable {
                 : readStored(new StoreRange(range.from(), first.from()));
     }
 
-    /** Like {@link #read}, but it gives the rows that were written into holes. */
+    /**
+     * Reads like {@link #read}, but also returns the rows that were written into unreadable ranges.
+     */
     public IntactRows readStored(StoreRange range) throws IOException {
         return IntactRows.read(store, range);
     }

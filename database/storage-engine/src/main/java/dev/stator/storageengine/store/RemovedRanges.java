@@ -9,15 +9,17 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 
-/** The ranges of removed groups whose rows may still be in files. Used by any thread. */
+/** The ranges of removed groups whose rows may still be in files. Any thread may call. */
 final class RemovedRanges {
-    /** Beyond so many the oldest are left to ordinary compactions. */
+    /** Beyond this number the oldest ranges are left to ordinary compactions. */
     static final int RANGES_MAX = 16_384;
 
     private final ArrayDeque<Removed> removed = new ArrayDeque<>();
 
     /**
-     * @param sequence RocksDB's number of a write from which on the range was empty
+     * A removed range.
+     *
+     * @param sequence RocksDB's sequence number from which the range was empty
      */
     record Removed(StoreRange range, long sequence) {}
 
@@ -30,7 +32,7 @@ final class RemovedRanges {
         }
     }
 
-    /** Returns those whose rows no view sees that was taken at this sequence number or later. */
+    /** Returns the ranges whose rows are invisible to views at this sequence number or later. */
     synchronized List<Removed> unseenFrom(long sequence) {
         return removed.stream().filter(each -> each.sequence() <= sequence).toList();
     }

@@ -23,25 +23,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store on disk whose files may be damaged. RocksDB cannot go on with a damaged block: once a
- * compaction meets it all writes end, at every start anew. So whatever meets one starts a {@link
- * Salvage}, whose copy then takes the place of the store. Reads go on meanwhile, and so do writes
- * unless RocksDB has ended them: then they wait. The positions stay as they are.
+ * A store on disk that survives damaged files. RocksDB alone does not: once a compaction reads a
+ * damaged block, all writes fail, even after a restart. The store has three states:
  *
- * <p>Only a store whose positions or list of files cannot be read begins empty. The files of a
- * damaged store are kept beside the new one until {@link #onAllReplicasIntact} says that everything
- * is there.
+ * <ul>
+ *   <li><i>Normal</i>: calls go to RocksDB. Any call that finds a damaged file starts a {@link
+ *       Salvage}.
+ *   <li><i>Salvaging</i>: the readable rows are copied into a new store, which then replaces this
+ *       one. Reads continue. So do writes, unless RocksDB has stopped them; then they wait.
+ *   <li><i>Read-only</i>: the disk had no space to open the store, or to salvage it at a start.
+ *       Until there is space, writes behave as on any full disk, or as during any salvage.
+ * </ul>
  *
- * <p>A store that finds no room to open, or to be salvaged at a start, is read-only. Its writes
- * behave as on any full disk, or as during any salvage, until there is room.
+ * <p>A salvage never changes the positions. Only a store whose positions or list of files cannot be
+ * read begins empty. The damaged files are kept beside the new store until {@link
+ * #onAllReplicasIntact} is called.
  */
 public final class ReplaceableStore implements PartitionStore {
     private static final Logger LOG = LoggerFactory.getLogger(ReplaceableStore.class);
 
-    /** A write that meets damage in so many stores in a row fails: the device is of no use. */
+    /** A write that meets damage in this many stores in a row fails: the device is of no use. */
     private static final int ATTEMPTS_MAX = 3;
 
-    /** After an opening for writes has failed, the next one waits so long: each ends all views. */
+    /**
+     * The pause after a failed attempt to open the store for writes, since each attempt closes all
+     * views.
+     */
     private static final long REOPEN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final StoreOpener opener;
@@ -51,14 +58,19 @@ public final class ReplaceableStore implements PartitionStore {
     /** Held for reading by every use of the store, but not for as long as a view is open. */
     private final ReadWriteLock use = new ReentrantReadWriteLock();
 
-    /** Held by whoever changes the store, and by each step of a salvage. Taken before the other. */
+    /**
+     * Held for each change of the store, and each step of a salvage. It is taken before {@link
+     * #use}.
+     */
     private final Lock writing = new ReentrantLock(true);
 
     private final Set<View> views = ConcurrentHashMap.newKeySet();
     private volatile RocksPartitionStore store;
     private volatile boolean replaced;
 
-    /** Of the present store; changed while this object is locked. */
+    /**
+     * The running salvage of the current store, or null. It is changed under this object's lock.
+     */
     private volatile @Nullable Salvager salvager;
 
     private boolean isStopping;
@@ -83,8 +95,8 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     /**
-     * Fails where {@link #open} could not read or write the files, and changes nothing. Damage is
-     * no failure.
+     * Fails if {@link #open} could not read or write the files, and changes nothing. Damage is no
+     * failure.
      */
     public static void check(Path directory, RocksStoreOptions options) throws IOException {
         new StoreOpener(new StoreDirectories(directory), options).check();
@@ -92,9 +104,9 @@ public final class ReplaceableStore implements PartitionStore {
 
     /**
      * Opens an existing store. One that does not open is salvaged first; where that leaves nothing
-     * it begins empty. It is for the caller to know what has to be there.
+     * it begins empty. The caller must know which groups it should contain.
      *
-     * @throws StoreFullException if it has to begin empty, and has no room for that
+     * @throws StoreFullException if it has to begin empty, and has no space for that
      */
     public static ReplaceableStore open(Path directory, RocksStoreOptions options)
             throws IOException {
@@ -114,7 +126,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     /**
-     * Returns the salvage of a store, begun if need be; null where the store is replaced or closes.
+     * Returns the salvage of a store, begun if need be; null if the store is replaced or closes.
      */
     private synchronized @Nullable Salvager salvage(
             RocksPartitionStore damaged, IOException damage) {
@@ -130,7 +142,7 @@ public final class ReplaceableStore implements PartitionStore {
         return salvager;
     }
 
-    /** The copy has all that the store has. Views of the old one fail from now on. */
+    /** Replaces the store by its complete copy. Views of the old store fail from now on. */
     private void exchange() throws IOException {
         use.writeLock().lock();
         try {
@@ -148,7 +160,10 @@ public final class ReplaceableStore implements PartitionStore {
         }
     }
 
-    /** Once the copy has its name, every start takes it. So the old store must not go on. */
+    /**
+     * Gives the copy its final name. Every start then uses the copy, so the old store must not
+     * continue.
+     */
     private void completeSalvage() throws IOException {
         boolean wasCopyInUse = !directories.present().equals(directories.store());
         try {
@@ -161,7 +176,7 @@ public final class ReplaceableStore implements PartitionStore {
         }
     }
 
-    /** Closes the present store, and returns its successor. The caller holds both locks. */
+    /** Closes the current store, and returns its successor. The caller holds both locks. */
     private RocksPartitionStore reopened() throws IOException {
         views.forEach(View::close);
         store.closeWithoutFlush();
@@ -211,7 +226,8 @@ public final class ReplaceableStore implements PartitionStore {
 
     @Override
     public void forget(StoreRanges damage) throws IOException {
-        // A copy that is under way keeps these holes, which are then forgotten once more.
+        // A copy that is under way keeps these unreadable ranges, which are then forgotten once
+        // more.
         change(present -> present.forget(damage));
     }
 
@@ -257,7 +273,10 @@ public final class ReplaceableStore implements PartitionStore {
         LOG.info("the store {} is intact again", directories.store());
     }
 
-    /** A value that fails its own checksum leaves the files sound, and needs no salvage. */
+    /**
+     * Runs a read, and starts a salvage if it finds a damaged file. A value that fails only its own
+     * checksum needs no salvage.
+     */
     private <T extends @Nullable Object> T read(StoreCall<T> read) throws IOException {
         use.readLock().lock();
         try {
@@ -280,7 +299,8 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     /**
-     * Where RocksDB has ended all writes, it is done in the store that takes the place of this one.
+     * Runs a call. If RocksDB has stopped all writes, it waits for the salvage and retries in the
+     * new store.
      */
     private <T> T retryAfterSalvage(StoreCall<T> work) throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -341,7 +361,10 @@ public final class ReplaceableStore implements PartitionStore {
         return retryAfterSalvage(_ -> read(RocksPartitionStore::flush));
     }
 
-    /** Never waits: while the store is being exchanged, it is for another thread to do so. */
+    /**
+     * Never waits. While the store is being exchanged, it leaves the read to a thread that may
+     * block.
+     */
     @Override
     public MemoryRead getFromMemory(byte[] key) throws IOException {
         if (!use.readLock().tryLock()) {
@@ -350,7 +373,7 @@ public final class ReplaceableStore implements PartitionStore {
         try {
             return store.getFromMemory(key);
         } catch (CorruptStoreException e) {
-            return new MemoryRead.OnDisk(); // That read notes the damage.
+            return new MemoryRead.OnDisk(); // The read from disk records the damage.
         } finally {
             use.readLock().unlock();
         }
@@ -391,7 +414,7 @@ public final class ReplaceableStore implements PartitionStore {
         try {
             return read(present -> present.fitInto(compactionBytesMax));
         } catch (CorruptStoreException e) {
-            return StoreSpace.NONE; // The salvage has begun, and looks at the room itself.
+            return StoreSpace.NONE; // The salvage has begun, and checks the free space itself.
         }
     }
 
@@ -439,7 +462,8 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     /**
-     * Once its store is exchanged, or a position was unreadable, it has no positions and no rows.
+     * A view that has no positions and no rows once its store is exchanged, or a position was
+     * unreadable.
      */
     private final class View implements StoreView {
         private final StoreView view;

@@ -3,7 +3,7 @@ package dev.stator.storageengine.store;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Tells a full disk and damage from the other errors of RocksDB. */
+/** Classifies RocksDB's errors as a full disk, damage, or another failure. */
 final class RocksFailures {
     private RocksFailures() {}
 
@@ -18,9 +18,9 @@ final class RocksFailures {
     }
 
     /**
-     * RocksDB recovers from this error by itself: it looks every 5 s whether a memtable fits on the
-     * disk, and flushes ({@code SstFileManagerImpl::ClearError}). It does not from an exceeded
-     * quota.
+     * Returns whether the disk is full. RocksDB recovers from this error by itself: it checks every
+     * 5 s whether a memtable fits on the disk, and flushes ({@code
+     * SstFileManagerImpl::ClearError}). It does not recover from an exceeded quota.
      */
     static boolean lacksSpace(RocksDBException cause) {
         Status status = cause.getStatus();
@@ -28,8 +28,8 @@ final class RocksFailures {
     }
 
     /**
-     * A missing file has no code of its own. Nor has a missing column family, which an interrupted
-     * creation leaves.
+     * Returns whether an error means damage. RocksDB has no code for a missing file, or for a
+     * missing column family, which an interrupted creation leaves.
      */
     static boolean isDamage(RocksDBException cause) {
         Status status = cause.getStatus();

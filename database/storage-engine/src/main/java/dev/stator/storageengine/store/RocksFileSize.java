@@ -32,13 +32,16 @@ final class RocksFileSize {
         this.openFiles = openFiles;
     }
 
-    /** A power of two, so that it seldom changes. */
+    /** Returns the target size of a file. It is a power of two, so that it seldom changes. */
     static long fileBytes(long storedBytes, int openFiles) {
         long needed = storedBytes * OPEN_FILES_DIVISOR / openFiles;
         return needed <= FILE_BYTES_MIN ? FILE_BYTES_MIN : Long.highestOneBit(needed - 1) << 1;
     }
 
-    /** To be called after each flush. RocksDB writes its options to a file, which may fail. */
+    /**
+     * Raises the target size if needed, after each flush. RocksDB then writes its options to a
+     * file, which may fail.
+     */
     synchronized void adjust() {
         try {
             long storedBytes = db.getLongProperty(items, "rocksdb.live-sst-files-size");

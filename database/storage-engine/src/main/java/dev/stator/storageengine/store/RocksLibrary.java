@@ -11,8 +11,8 @@ import org.rocksdb.util.Environment;
 
 /**
  * Loads the native library of RocksDB, from {@code java.library.path} or else from its jar. RocksDB
- * by itself deletes the 15 MB that it unpacks when the process ends in good order, so each kill
- * would leave them behind. Here they are deleted as soon as they are loaded.
+ * by itself deletes the 15 MB that it unpacks only at a normal exit, so each kill would leave them
+ * behind. Here they are deleted as soon as they are loaded.
  */
 final class RocksLibrary {
     private RocksLibrary() {}

@@ -83,10 +83,13 @@ public final class RocksPartitionStore implements PartitionStore {
     private final Map<Long, StorePosition> positions = new ConcurrentHashMap<>();
     private final FailedKeys failed = new FailedKeys();
 
-    /** A reader takes them before it reads: they close after the rows are there. */
+    /**
+     * The unreadable ranges. A reader must get them before it reads, since a range is removed only
+     * after its rows are written.
+     */
     private volatile UnreadableRanges unreadable = UnreadableRanges.NONE;
 
-    /** Whether the last look into memory found no row; the next then likely finds none either. */
+    /** Whether the last read from memory found no row; the next then likely finds none either. */
     private volatile boolean wasAbsent;
 
     private RocksPartitionStore(
@@ -129,20 +132,20 @@ public final class RocksPartitionStore implements PartitionStore {
     /**
      * Opens an existing store.
      *
-     * @throws CorruptStoreException where there is none, or a file of it is damaged or missing
+     * @throws CorruptStoreException if there is none, or a file of it is damaged or missing
      */
     public static RocksPartitionStore open(Path directory, RocksStoreOptions options)
             throws IOException {
         return open(directory, options, Mode.EXISTING);
     }
 
-    /** Opens an existing store for reading alone, which changes no file and needs no room. */
+    /** Opens an existing store for reading alone, which changes no file and needs no space. */
     static RocksPartitionStore openReadOnly(Path directory, RocksStoreOptions options)
             throws IOException {
         return open(directory, options, Mode.READ_ONLY);
     }
 
-    /** Opens a store for reading alone, also where table files are damaged or missing. */
+    /** Opens a store for reading alone, even if table files are damaged or missing. */
     static RocksPartitionStore openDamaged(Path directory, RocksStoreOptions options)
             throws IOException {
         return open(directory, options, Mode.DAMAGED);
@@ -277,7 +280,10 @@ public final class RocksPartitionStore implements PartitionStore {
         return unreadable;
     }
 
-    /** Writes rows and holes, and no position. By the thread that writes batches. */
+    /**
+     * Writes rows and unreadable ranges, but no position. Only the thread that writes batches calls
+     * it.
+     */
     void amend(List<StoreWrite> rows, UnreadableRanges changed) throws IOException {
         guard.enter();
         try (WriteBatch writes = new WriteBatch()) {
@@ -306,7 +312,7 @@ public final class RocksPartitionStore implements PartitionStore {
         failed.forget(damage);
     }
 
-    /** A compaction that meets a damaged block ends all writes. */
+    /** Stops automatic compactions, since one that reads a damaged block stops all writes. */
     void stopCompacting() {
         if (!isReadOnly && guard.tryEnter()) {
             try {
@@ -331,8 +337,8 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     /**
-     * Where a snapshot begins, a range without rows gets no tombstone: ingested files would lie
-     * above it, and be written again by compactions.
+     * Adds a batch's range deletes. At the start of a snapshot, a range without rows gets no
+     * tombstone: ingested files would lie above it, and be written again by compactions.
      *
      * @param before the batches that precede this one in the same write
      */
@@ -417,12 +423,14 @@ public final class RocksPartitionStore implements PartitionStore {
             byte[] stored;
             if (!wasAbsent && db.keyMayExist(items, memoryReads, key, found)) {
                 stored = found.getValue();
-                // RocksDB gives an empty value where it lacks an index. A row has a checksum.
+                // RocksDB returns an empty value if an index is not cached. A real row has at least
+                // its checksum.
                 if (stored == null || stored.length == 0) {
                     return ON_DISK;
                 }
             } else {
-                // Only a get tells a failure from an absent key, but it throws for one on the disk.
+                // Only a get distinguishes a failure from an absent key, but it throws if the key
+                // is on disk.
                 stored = db.get(items, memoryReads, key);
                 wasAbsent = stored == null;
             }
@@ -460,7 +468,9 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    /** Visits the rows that the files have, those in holes too, past the block cache. */
+    /**
+     * Visits the rows that the files have, those in unreadable ranges too, past the block cache.
+     */
     void scanStored(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = new ReadOptions().setFillCache(false)) {
@@ -588,8 +598,9 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     /**
-     * A RocksDB that lacks room queues each flush and refuses one a second, and it recovers only
-     * once that queue is empty. So an empty write asks first, which fails at once.
+     * Flushes both column families. On a full disk RocksDB queues each flush and refuses one a
+     * second, and recovers only once that queue is empty. So an empty write comes first, which
+     * fails at once.
      */
     private void flushFamilies() throws RocksDBException {
         if (isReadOnly) {
@@ -620,7 +631,10 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    /** Files that come faster than they are compacted would stall the writes of all groups. */
+    /**
+     * Waits while level 0 is full. Files that arrive faster than they are compacted would stall the
+     * writes of all groups.
+     */
     private void awaitCompaction() {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(COMPACTION_WAIT_MILLIS_MAX);
         while (level0Files() >= BackgroundRate.LEVEL0_FILES_MAX
@@ -630,7 +644,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    /** Of level 0; none where that cannot be told. */
+    /** Returns the number of files in level 0, or zero if it is not available. */
     long level0Files() {
         if (!guard.tryEnter()) {
             return 0;
@@ -691,7 +705,7 @@ public final class RocksPartitionStore implements PartitionStore {
         db.put(items, settings.write, key, stored);
     }
 
-    /** In memtables and files. For tests. */
+    /** Returns the number of tombstones in memtables and files, for tests. */
     long tombstones() throws RocksDBException {
         return db.getLongProperty(items, "rocksdb.num-deletes-active-mem-table")
                 + db.getLongProperty(items, "rocksdb.num-deletes-imm-mem-tables")
@@ -700,7 +714,7 @@ public final class RocksPartitionStore implements PartitionStore {
                         .sum();
     }
 
-    /** For tests. */
+    /** Returns the settings, for tests. */
     RocksSettings settings() {
         return settings;
     }
@@ -758,7 +772,7 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     private final class ViewAccess implements RocksView.Store {
-        /** Taken before the snapshot. */
+        /** The unreadable ranges, which are read before the snapshot is taken. */
         private final UnreadableRanges lost = unreadable;
 
         @Override

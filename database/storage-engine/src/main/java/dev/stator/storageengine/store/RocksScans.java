@@ -11,9 +11,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/** Reads ranges of the items of a RocksDB. For any thread, while the store is open. */
+/** Reads ranges of the items of a RocksDB. Any thread may call, while the store is open. */
 final class RocksScans {
-    /** Deleted rows that are passed over to find out whether a range is empty. */
+    /** The most deleted rows that are skipped to find out whether a range is empty. */
     private static final int SKIPPED_KEYS_MAX = 1_000;
 
     private final RocksDB db;
@@ -52,7 +52,7 @@ final class RocksScans {
         }
     }
 
-    /** False only where the range is known to have no row. */
+    /** Returns false only if the range is known to have no row. */
     boolean mayHaveRows(StoreRange range) {
         try (ReadOptions options = new ReadOptions().setMaxSkippableInternalKeys(SKIPPED_KEYS_MAX);
                 Slice lower = new Slice(range.from());
@@ -61,7 +61,8 @@ final class RocksScans {
             iterator.seekToFirst();
             iterator.status();
             return iterator.isValid();
-        } catch (RocksDBException unknown) { // Too many deleted rows, or damaged ones.
+            // The range has too many deleted rows, or damaged ones.
+        } catch (RocksDBException unknown) {
             return true;
         }
     }
@@ -71,13 +72,16 @@ final class RocksScans {
                 items, options.setIterateLowerBound(lower).setIterateUpperBound(upper));
     }
 
-    /** Values are checked in one array, the longest so far: a row leaves no garbage. */
+    /**
+     * The state of one scan. It verifies all values in one array, which grows, so a row leaves no
+     * garbage.
+     */
     private static final class Visit {
         private final ItemVisitor visitor;
         private byte[] stored = {};
         private long rows;
 
-        /** The key after which the visitor wanted no more; null where the range has ended. */
+        /** The key after which the visitor wanted no more; null if the range has ended. */
         private byte @Nullable [] stoppedAt;
 
         Visit(ItemVisitor visitor) {
@@ -114,7 +118,7 @@ final class RocksScans {
             return false;
         }
 
-        /** The part of the range that the scan has gone through. */
+        /** Returns the part of the range that the scan has gone through. */
         StoreRange passed(StoreRange range, boolean forward) {
             if (stoppedAt == null) {
                 return range;

@@ -27,32 +27,31 @@ import org.rocksdb.WriteOptions;
  * How RocksDB is set up, and the native objects this takes, which live as long as the database.
  *
  * <ul>
- *   <li>No log of its own, as the groups' log is one; so column families must flush together
- *       (atomic_flush), or items and positions could part in a crash.
+ *   <li>RocksDB's WAL is off, since the groups' logs replace it; so column families must flush
+ *       together (atomic_flush), or items and positions could diverge in a crash.
  *   <li>paranoid_checks: damage met anywhere is an error, and the database goes read-only on it.
- *   <li>No flush at shutdown: {@link RocksPartitionStore#close} flushes and says whether that went
- *       well.
+ *   <li>No flush at shutdown: {@link RocksPartitionStore#close} flushes and reports a failure.
  *   <li>One flush at a time, and as many compactions as the options say.
  *   <li>bytes_per_sync of 1 MiB: files reach the device as they are written; otherwise the file
- *       system writes them all at once, and the log's sync waits behind that.
+ *       system writes them all at once, and the WAL's sync waits after that.
  *   <li>A {@linkplain RocksThrottle rate limiter} for what flushes and compactions write and read.
  *       It grants every 5 ms, and files are written by 64 KiB: between two waits lies less than a
  *       millisecond of work.
- *   <li>Old files get the suffix .trash and are cut by 1 MiB at a time, at the same rate: the
- *       deletion of a whole one holds the log's syncs up for 30 ms or more. A start goes on with
+ *   <li>Old files get the suffix .trash and are truncated by 1 MiB at a time, at the same rate: the
+ *       deletion of a whole one holds the WAL's syncs up for 30 ms or more. A start continues with
  *       it.
- *   <li>Two memtables, so that writes go on while one becomes a file; when both are full they wait.
- *       Larger ones make each insertion slower (three times with 64 MiB instead of 16), as its list
- *       leaves the caches of the processor.
+ *   <li>Two memtables, so that writes continue while one becomes a file; when both are full they
+ *       wait. Larger ones make each insertion slower (three times with 64 MiB instead of 16), as
+ *       its skip list outgrows the caches of the processor.
  *   <li>No concurrent writes to a memtable: a store has one writer, which needs no atomic steps.
  *   <li>Items: blocks of 4 KiB (a get reads, checks and decompresses a whole one) with a hash index
  *       for single gets, a Bloom filter of 10 bits a key (1 % false positives: conditions like
  *       attribute_not_exists ask for absent keys), LZ4, which costs about a microsecond a block and
  *       about halves items with attribute names.
  *   <li>Indexes and filters are partitioned into blocks, and lie in the block cache, where they may
- *       keep most of the room against the items. So their memory is bounded, and a get reads a few
- *       blocks at most, however large the store is. Those of level 0, which every get asks, stay in
- *       the cache, and in a large one so does each file's list of these blocks.
+ *       take most of the space from the items. So their memory is bounded, and a get reads a few
+ *       blocks at most, however large the store is. Those of level 0, which every get checks, stay
+ *       in the cache, and in a large one so does each file's list of these blocks.
  *   <li>A file in which many tombstones lie close together is compacted at once, level by level,
  *       until they are gone: a scan has to pass each of them.
  *   <li>Level 0 is not compressed. Its files are soon written again; and RocksDB would otherwise
@@ -72,27 +71,33 @@ final class RocksSettings implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int FORMAT_VERSION = 6;
 
-    /** The other keys of an index leave out what they share with the key before. */
+    /**
+     * An index stores one complete key in this many. The others omit the prefix that they share
+     * with the previous key.
+     */
     private static final int INDEX_RESTART_INTERVAL = 16;
 
     private static final long POSITIONS_MEMTABLE_BYTES = 4 << 20;
 
-    /** The last one holds for all further levels. */
+    /** The compression of each level. The last entry applies to all further levels. */
     private static final List<CompressionType> COMPRESSION_OF_LEVELS =
             List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION);
 
     /** RocksDB gives LZ4 the negated level as its acceleration. */
     private static final int LZ4_LEVEL = -4;
 
-    /** Of a memtable, for the filter that spares most gets the search of its list. */
+    /**
+     * The fraction of a memtable for its Bloom filter, which saves most gets the search of the skip
+     * list.
+     */
     private static final double MEMTABLE_FILTER_RATIO = 0.01;
 
-    /** Of the block cache, for indexes and filters where they need it. */
+    /** The fraction of the block cache that indexes and filters may take. */
     private static final double HIGH_PRIORITY_RATIO = 0.8;
 
     /**
-     * The block cache is divided into parts with a lock each, and keeps no block that is larger
-     * than a part. Files with one filter for all their keys have blocks of a few MiB.
+     * The block cache is divided into shards with a lock each, and keeps no block that is larger
+     * than a shard. Files with one filter for all their keys have blocks of a few MiB.
      */
     private static final long CACHE_SHARD_BYTES_MIN = 8L << 20;
 
@@ -104,7 +109,10 @@ final class RocksSettings implements AutoCloseable {
      */
     private static final long PINNING_CACHE_BYTES_MIN = 128L << 20;
 
-    /** A file is compacted where so many of its consecutive rows have so many tombstones. */
+    /**
+     * A file is compacted if this many consecutive rows contain {@link #TOMBSTONES_OF_A_WINDOW}
+     * tombstones.
+     */
     private static final int TOMBSTONE_WINDOW_ROWS = 1_024;
 
     private static final int TOMBSTONES_OF_A_WINDOW = 768;
@@ -161,7 +169,10 @@ final class RocksSettings implements AutoCloseable {
         return compactions + Math.max(1, compactions / 3);
     }
 
-    /** The Java binding can set a collector only on the options of a whole database. */
+    /**
+     * Returns options that compact files with many tombstones. The Java binding can set the
+     * collector only on the options of a whole database.
+     */
     private ColumnFamilyOptions compactingTombstones() {
         try (Options all = new Options()) {
             all.setTablePropertiesCollectorFactory(
@@ -176,7 +187,7 @@ final class RocksSettings implements AutoCloseable {
         }
     }
 
-    /** Has the files' syncs noted. */
+    /** Registers a listener that records the files' syncs. */
     void listen(SyncedLengths lengths) {
         database.setListeners(List.of(own(lengths)));
     }

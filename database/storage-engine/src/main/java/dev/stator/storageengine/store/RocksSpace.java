@@ -24,31 +24,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a RocksDB within the room of its disk, and gives back the space of removed groups. A range
+ * Keeps a RocksDB within the space of its disk, and gives back the space of removed groups. A range
  * deletion frees nothing by itself, and a full disk has no writes that would cause a compaction.
  *
- * <p>Files that lie wholly within removed ranges are deleted, which needs no room. The files at the
- * borders are compacted. RocksDB's deletion of files ignores views, and may take a tombstone away
- * from rows that stay in another file. So it is done in this order:
+ * <p>Files that lie wholly within removed ranges are deleted, which needs no space. The files at
+ * the borders are compacted. RocksDB's deletion of files ignores views, and may take a tombstone
+ * away from rows that stay in another file. So it is done in this order:
  *
  * <ol>
  *   <li>No view is older than the removal.
  *   <li>Compactions are paused. A range that is still empty gets a new tombstone, and the store is
  *       flushed. That tombstone and all later rows are in level 0, whose files are not deleted.
- *   <li>The files are deleted unless a view is older than that tombstone, and compactions go on.
+ *   <li>The files are deleted unless a view is older than that tombstone, and compactions continue.
  * </ol>
  */
 final class RocksSpace {
-    /** Less is left to ordinary compactions, since the files at the borders are written again. */
+    /**
+     * The least size that is worth reclaiming, since the files at the borders are written again.
+     * Less is left to ordinary compactions.
+     */
     private static final long RECLAIMED_BYTES_MIN = 64L << 20;
 
-    /** The same where the disk is short of room. */
+    /** The least size that is reclaimed if the disk is short of space. */
     private static final long RECLAIMED_BYTES_MIN_SHORT = 1L << 20;
 
     /** What a flush writes besides the rows. */
     private static final long FLUSH_OVERHEAD_BYTES = 2L << 20;
 
-    /** The pause after a look that gave nothing back doubles from the first to the second. */
+    /** The first pause after a check that reclaimed nothing. It doubles up to the maximum. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -262,12 +265,12 @@ final class RocksSpace {
         }
     }
 
-    /** Breaks off the compaction that is under way: the store is about to close. */
+    /** Cancels the running compaction, before the store closes. */
     void cancel() {
         options.setCanceled(true);
     }
 
-    /** To be called once the store is not in use any more. */
+    /** Frees native memory, once the store is no longer in use. */
     void close() {
         options.close();
     }

@@ -18,7 +18,7 @@ import org.rocksdb.SstFileWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A table file of RocksDB in the directory of its store, under a name that RocksDB passes over. */
+/** A table file of RocksDB in the directory of its store, under a name that RocksDB ignores. */
 final class RocksStoreFile implements StoreFile {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStoreFile.class);
     private static final String PREFIX = "incoming-";
@@ -33,8 +33,10 @@ final class RocksStoreFile implements StoreFile {
     private byte[] firstKey = DamageSearch.END;
 
     /**
-     * @param options of the store's items; freed with the file, as are the others
-     * @param awaitCompaction waits, for a bounded time, until the store can take one file more
+     * Begins a file.
+     *
+     * @param options those of the store's items; both sets of options are freed with the file
+     * @param awaitCompaction waits, for a bounded time, until the store can take one more file
      */
     RocksStoreFile(
             Path directory, Options options, EnvOptions fileOptions, Runnable awaitCompaction) {
@@ -44,7 +46,7 @@ final class RocksStoreFile implements StoreFile {
         this.awaitCompaction = awaitCompaction;
     }
 
-    /** Deletes what an earlier run has not ingested. */
+    /** Deletes what an earlier incarnation has not ingested. */
     static void deleteAllIn(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
@@ -56,7 +58,10 @@ final class RocksStoreFile implements StoreFile {
         }
     }
 
-    /** Keeps the files that are being written at their paths, where a store was exchanged. */
+    /**
+     * Moves the unfinished files into the new store after an exchange, so that their paths stay
+     * valid.
+     */
     static void moveAll(Path from, Path to) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(from, PREFIX + "*")) {
             for (Path file : files) {

@@ -1,15 +1,14 @@
 package dev.stator.storageengine.store;
 
 /**
- * What a store may take of its machine, and what the end of its process means.
+ * The resources that a store may use.
  *
- * @param blockCacheBytes what is kept of the files' blocks, indexes and filters
- * @param memtableBytes how much is written before it becomes a file; up to twice this is held while
- *     a file is being written. More than is written between two flushes, or memtables become files
- *     by themselves besides
- * @param openFiles that are kept open at most
- * @param compactions that run at a time, on threads that all stores of the process share
- * @param losesUnsynced whether files lose what was not synced, as by a power failure: for tests
+ * @param blockCacheBytes the cache for the files' blocks, indexes and filters
+ * @param memtableBytes the size of a memtable; two are held during a flush. It should exceed what
+ *     is written between two flushes, or RocksDB also flushes by itself
+ * @param openFiles the most files that are kept open
+ * @param compactions how many run at a time, on threads that all stores of the process share
+ * @param losesUnsynced whether files lose unsynced data as in a power failure, for tests
  */
 public record RocksStoreOptions(
         long blockCacheBytes,
@@ -18,7 +17,7 @@ public record RocksStoreOptions(
         int compactions,
         boolean losesUnsynced) {
 
-    /** With 256 open files and one compaction at a time. */
+    /** Uses 256 open files and one compaction at a time. */
     public RocksStoreOptions(long blockCacheBytes, long memtableBytes) {
         this(blockCacheBytes, memtableBytes, 256, 1, false);
     }
@@ -29,7 +28,7 @@ public record RocksStoreOptions(
         }
     }
 
-    /** The same for a process whose end is a power failure. */
+    /** Returns these options for a process whose end simulates a power failure. */
     public RocksStoreOptions losingUnsynced() {
         return new RocksStoreOptions(blockCacheBytes, memtableBytes, openFiles, compactions, true);
     }

@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
  * adds to its debt, and by the gets that read files, which a rate of past writes would slow.
  */
 final class RocksThrottle {
-    /** Of files that wait to be deleted; further ones go at once. */
+    /**
+     * The most bytes of files that wait for a paced deletion. Further files are deleted at once.
+     */
     static final long TRASH_BYTES_MAX = 512L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksThrottle.class);
@@ -35,7 +37,7 @@ final class RocksThrottle {
     private int flushes;
     private boolean ended;
 
-    /** Of the largest one under way. */
+    /** The size of the largest running flush. */
     private long flushBytes;
 
     interface Work {
@@ -55,7 +57,7 @@ final class RocksThrottle {
         this.directory = directory;
     }
 
-    /** Before the write, which may wait for a flush. */
+    /** Adjusts the rate. It is called before the write, which may wait for a flush. */
     synchronized void onWrite(long bytes, int deletes) throws RocksDBException {
         long now = System.nanoTime();
         rate.onWrite(bytes, now);
@@ -66,7 +68,7 @@ final class RocksThrottle {
         adjust();
     }
 
-    /** A get has read from a file. */
+    /** Notes that a get has read from a file. */
     void onRead() throws RocksDBException {
         hasRead = true;
         if (System.nanoTime() - checkAtNanos >= 0) {
@@ -77,7 +79,7 @@ final class RocksThrottle {
         }
     }
 
-    /** Runs what may wait for a flush, and leaves a file more. */
+    /** Runs an operation that may wait for a flush, and that adds a file. */
     void flushing(Work work) throws RocksDBException {
         long bytes = db.getLongProperty(items, "rocksdb.cur-size-all-mem-tables");
         try {
@@ -103,19 +105,21 @@ final class RocksThrottle {
         adjust();
     }
 
-    /** Reads wait for a compaction that is about to begin. */
+    /**
+     * Raises the rate for a compaction that is about to begin, since reads are slow until it ends.
+     */
     synchronized void makeUrgent() {
         rate.makeUrgent(System.nanoTime());
         adjust();
     }
 
-    /** Whether the disk has room for a compaction that could also be left out. */
+    /** Returns whether the disk has space for an optional compaction. */
     synchronized boolean hasSpace() throws RocksDBException {
         measureDebt();
         return !debt.lacksSpace();
     }
 
-    /** RocksDB begins no compaction by itself any more, and stalls no write for the lack of one. */
+    /** Turns off automatic compactions. RocksDB then stalls no write for them either. */
     void stopCompacting() {
         for (ColumnFamilyHandle family : List.of(items, positions)) {
             try {
@@ -130,13 +134,13 @@ final class RocksThrottle {
         }
     }
 
-    /** The store has no clients any more. */
+    /** Lifts the limit, since the store has no clients any more. */
     synchronized void end() {
         ended = true;
         adjust();
     }
 
-    /** Of level 0 of the items. */
+    /** Returns the number of the items' files in level 0. */
     long level0Files() throws RocksDBException {
         return level0Files(items);
     }
@@ -153,12 +157,12 @@ final class RocksThrottle {
         }
         debt =
                 new BackgroundRate.Debt(
-                        // Both wait for the same threads.
+                        // Both column families wait for the same threads.
                         Math.max(level0Files(items), level0Files(positions)),
                         db.getLongProperty(items, "rocksdb.estimate-pending-compaction-bytes"),
                         db.getLongProperty(items, "rocksdb.live-sst-files-size"),
                         directory.toFile().getUsableSpace());
-        // RocksDB knows no limit but a share of all its files, the trash included.
+        // RocksDB can limit the trash only as a fraction of all its files, the trash included.
         double trashBytesMax = debt.lacksSpace() ? 0 : TRASH_BYTES_MAX;
         settings.deleter.setMaxTrashDBRatio(trashBytesMax / (settings.deleter.getTotalSize() + 1));
     }

@@ -21,7 +21,10 @@ final class RocksView implements StoreView {
     private final Snapshot snapshot;
     private final ReadOptions reads;
 
-    /** The store's reads of rows, which check values and holes. It stays open until it is left. */
+    /**
+     * The store's reads of rows, which check values and unreadable ranges. The store stays open
+     * until {@link #leave}.
+     */
     interface Store {
         byte @Nullable [] get(byte[] key, ReadOptions options) throws IOException;
 
@@ -83,7 +86,10 @@ final class RocksView implements StoreView {
         }
     }
 
-    /** A copy reads each block once, and is not to push those of clients out of the cache. */
+    /**
+     * Returns options that do not fill the cache. A copy of a replica reads each block once, and
+     * must not evict the clients' blocks.
+     */
     private ReadOptions scanOptions() {
         return new ReadOptions().setSnapshot(snapshot).setFillCache(false);
     }

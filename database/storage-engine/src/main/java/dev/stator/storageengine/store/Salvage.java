@@ -13,12 +13,12 @@ import java.util.List;
  * Copies all that can be read of a store with a damaged file into a new one, step by step. What
  * cannot be read becomes {@link UnreadableRanges}. The new store has the positions of the old one,
  * and is given every batch that the old one takes meanwhile. So it ends with the same rows outside
- * its holes.
+ * its unreadable ranges.
  *
  * <p>Steps and batches must not overlap in time.
  */
 final class Salvage implements AutoCloseable {
-    /** Nothing reads the new store before it is opened again. */
+    /** The new store's cache is small, since nothing reads that store before it is opened again. */
     private static final long CACHE_BYTES = 1 << 20;
 
     private static final long MEMTABLE_BYTES_MAX = 16L << 20;
@@ -27,9 +27,7 @@ final class Salvage implements AutoCloseable {
     private final RocksPartitionStore copy;
     private byte[] cursor = {};
 
-    /**
-     * @param directory of the new store
-     */
+    /** Creates the new store in the given directory. */
     Salvage(RocksPartitionStore damaged, Path directory, RocksStoreOptions options)
             throws IOException {
         this.damaged = damaged;
@@ -41,7 +39,7 @@ final class Salvage implements AutoCloseable {
                                 Math.min(options.memtableBytes(), MEMTABLE_BYTES_MAX)));
     }
 
-    /** To be called before anything else. */
+    /** Copies the positions and the unreadable ranges. It must be called first. */
     void begin() throws IOException {
         List<StoreBatch> positions = new ArrayList<>();
         damaged.appliedPositions()
@@ -53,7 +51,7 @@ final class Salvage implements AutoCloseable {
         copy.amend(List.of(), damaged.unreadable());
     }
 
-    /** The old store has taken these batches. */
+    /** Applies batches that the old store has written. */
     void follow(List<StoreBatch> batches) throws IOException {
         copy.write(batches);
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link Salvage} of a store on a thread of its own, beside the store's writes. A salvage
- * that fails begins anew after a pause, or as soon as a disk that lacked the room has it.
+ * that fails begins again after a pause, or as soon as a full disk has enough space.
  */
 final class Salvager {
     private static final Logger LOG = LoggerFactory.getLogger(Salvager.class);
@@ -44,7 +44,9 @@ final class Salvager {
     private boolean ended;
 
     /**
-     * @param writing is held by whoever changes the damaged store
+     * Prepares a salvage.
+     *
+     * @param writing the lock that is held for each change of the damaged store
      */
     Salvager(
             RocksPartitionStore damaged,
@@ -144,7 +146,7 @@ final class Salvager {
         }
     }
 
-    /** The damaged store has taken these batches. To be called with the lock held. */
+    /** Passes on batches that the damaged store has written. The caller holds the lock. */
     void follow(List<StoreBatch> batches) {
         try {
             if (salvage != null && failure == null) {
@@ -155,7 +157,9 @@ final class Salvager {
         }
     }
 
-    /** The damaged store has ingested rows from this key on. To be called with the lock held. */
+    /**
+     * Notes that the damaged store has ingested rows from this key on. The caller holds the lock.
+     */
     void ingested(byte[] firstKey) {
         if (salvage != null) {
             salvage.rewindTo(firstKey);

@@ -4,9 +4,9 @@ import dev.stator.protocol.store.StoreValue;
 import java.nio.ByteBuffer;
 
 /**
- * Memory in which a key and a value are laid out for RocksDB, which takes them from there. Arrays
- * would be copied twice more on the way to native code. Grows to the largest entry it has met,
- * which the size of a log entry bounds. Owned by one thread at a time.
+ * Direct buffers from which RocksDB reads a key and a value. Arrays would be copied twice more on
+ * the way to native code. They grow to the largest row so far, which the size of a log entry
+ * bounds. One thread owns them at a time.
  */
 final class ScratchBuffers {
     private static final int KEY_BYTES = 2 << 10;

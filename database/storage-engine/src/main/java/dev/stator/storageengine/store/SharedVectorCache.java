@@ -21,26 +21,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The vector cache of a process. A full cache gives up only blocks that have been idle for a while:
- * each search passes all of its blocks, so evicting the least recently used would leave no hit at
+ * The vector cache of a process. A full cache evicts only blocks that have been idle for a while:
+ * each search reads all of its blocks, so evicting the least recently used would leave no hit at
  * all.
  */
 public final class SharedVectorCache implements VectorCache {
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * One page builds at most this part of the capacity. Nothing is built for less than half of
-     * that.
+     * One page of a search builds blocks of at most the capacity divided by this number. It builds
+     * none if less than half of that is free.
      */
     private static final int PAGE_DIVISOR = 20;
 
     private record LastUse(Object owner, long atNanos) {}
 
     private static final class CachedBlocks {
-        /** By the first keys of the blocks. Never iterated. */
+        /** Each owner's blocks, by their first keys. The outer map is never iterated. */
         private final Map<Object, NavigableMap<byte[], VectorBlock>> byOwner = new HashMap<>();
 
-        /** The least recently used comes first. */
+        /** The blocks, with the least recently used first. */
         private final SequencedMap<VectorBlock, LastUse> uses = new LinkedHashMap<>();
 
         private long bytes;
@@ -118,7 +118,7 @@ public final class SharedVectorCache implements VectorCache {
         return free < wanted / 2 ? 0 : Math.min(free, wanted);
     }
 
-    /** Evicts idle blocks until so many bytes are free, and returns how many are. */
+    /** Evicts idle blocks until this many bytes are free, and returns how many are. */
     private long evictIdle(CachedBlocks content, long wantedBytes) {
         while (capacityBytes - content.bytes < wantedBytes
                 && !content.uses.isEmpty()

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The directory of a store, and those beside it that damage brings about.
+ * The directory of a store, and those beside it that a salvage creates.
  *
  * <pre>
  * store                        in use
  * store.salvaging              a copy that is not complete; a start deletes it
  * store.salvaged               a complete copy; a start puts it in the place of the store
- * store.damaged, .damaged-1 …  damaged stores, kept until every replica is whole
+ * store.damaged, .damaged-1 …  damaged stores, kept until every replica is intact
  * store.gone                   one of those that is being deleted
  * </pre>
  */
@@ -47,14 +47,17 @@ record StoreDirectories(Path store) {
         delete(salvaging());
     }
 
-    /** The copy is durable and closed. From here on it is the store, also after a crash. */
+    /**
+     * Renames the copy, which is durable and closed. From now on it is the store, even after a
+     * crash.
+     */
     void completeSalvage() throws IOException {
         move(salvaging(), salvaged());
     }
 
     /**
      * Puts a complete copy, if there is one, in the place of the store, which is closed. It may be
-     * repeated after a failure or a crash.
+     * retried after a failure or a crash.
      */
     void finishExchange() throws IOException {
         if (Files.exists(salvaged())) {
@@ -84,7 +87,10 @@ record StoreDirectories(Path store) {
         return aside;
     }
 
-    /** Nothing that was set aside before is deleted: it may hold other rows. */
+    /**
+     * Returns an unused name. No store that was set aside earlier is replaced, since it may hold
+     * other rows.
+     */
     private Path freeName(Path firstChoice) {
         Path aside = firstChoice;
         for (int number = 2; Files.exists(aside); number++) {
@@ -116,7 +122,10 @@ record StoreDirectories(Path store) {
         }
     }
 
-    /** Deletes stores that were set aside. None is left in part under its name. */
+    /**
+     * Deletes stores that were set aside. Each is renamed first, so no partial store keeps its
+     * name.
+     */
     void deleteAside(List<Path> damaged) throws IOException {
         delete(gone());
         for (Path each : damaged) {
@@ -139,7 +148,7 @@ record StoreDirectories(Path store) {
             entries = all.toList();
         }
         for (Path entry : entries) {
-            Files.deleteIfExists(entry); // A store has no directories in its own.
+            Files.deleteIfExists(entry); // A store has no subdirectories.
         }
         Files.delete(directory);
     }

@@ -5,13 +5,15 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Rows that a store is to {@linkplain PartitionStore#ingest ingest} at once, without their way
- * through its memory. A failure here says nothing of the store. May be called from any thread.
+ * Rows that a store will {@linkplain PartitionStore#ingest ingest} at once, bypassing its memtable.
+ * A failure here does not affect the store. Any thread may call.
  */
 public interface StoreFile {
 
     /**
-     * @param rows puts in key order, above all that the file has
+     * Appends rows.
+     *
+     * @param rows puts in key order, above all keys in the file
      */
     void append(List<StoreWrite> rows) throws IOException;
 

@@ -1,8 +1,8 @@
 package dev.stator.storageengine.store;
 
 /**
- * The store found no room on the disk. Nothing is lost and reads go on; the call may be repeated,
- * and succeeds some seconds after there is room.
+ * The store found no space on the disk. Nothing is lost and reads continue; the call may be
+ * retried, and succeeds some seconds after there is space.
  */
 public final class StoreFullException extends StoreException {
     private static final long serialVersionUID = 1L;

@@ -17,13 +17,16 @@ import org.slf4j.LoggerFactory;
 record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
 
-    /** With less free no opening for writes is tried, because a failed one leaves files behind. */
+    /**
+     * With less free space the store is not opened for writes, because a failed attempt leaves
+     * files behind.
+     */
     private static final long OPENING_BYTES_MIN = 512 << 10;
 
     /**
      * A store that a start has opened.
      *
-     * @param damage is present if the store is read-only, and its salvage has found no room
+     * @param damage is present if the store is read-only, and its salvage has found no space
      */
     record Opened(RocksPartitionStore store, Optional<IOException> damage) {}
 
@@ -122,7 +125,10 @@ record StoreOpener(StoreDirectories directories, RocksStoreOptions options) {
         return new Opened(salvaged, Optional.empty());
     }
 
-    /** Room is checked first, or each attempt would set the remains of the last one aside. */
+    /**
+     * Sets the store aside, and creates an empty one. Space is checked first, or each attempt would
+     * set the remains of the last one aside.
+     */
     private Opened startEmpty(IOException damage) throws IOException {
         checkSpace();
         LOG.error(

@@ -1,12 +1,12 @@
 package dev.stator.storageengine.store;
 
 /**
- * What a store takes and needs of its disk.
+ * The disk space that a store uses and needs.
  *
- * @param fileBytes of its table files
- * @param unflushedBytes that its next flush writes at most
- * @param wantedBytes that have to be free for it to give back the space of removed groups; zero
- *     where there is none to give back
+ * @param fileBytes the size of its table files
+ * @param unflushedBytes the most that its next flush writes
+ * @param wantedBytes the free space that it needs to reclaim the space of removed groups; zero if
+ *     there is nothing to reclaim
  */
 public record StoreSpace(long fileBytes, long unflushedBytes, long wantedBytes) {
     public static final StoreSpace NONE = new StoreSpace(0, 0, 0);
@@ -14,7 +14,7 @@ public record StoreSpace(long fileBytes, long unflushedBytes, long wantedBytes) 
     /** RocksDB bounds a compaction by 25 files of 64 MiB, and exceeds that by some files. */
     private static final long COMPACTION_BYTES_MAX = 2L << 30;
 
-    /** What one compaction may write before it deletes anything. */
+    /** Returns what one compaction may write before it deletes anything. */
     public long compactionBytes() {
         return Math.min(fileBytes, COMPACTION_BYTES_MAX);
     }

@@ -1,13 +1,13 @@
 package dev.stator.storageengine.store;
 
 /**
- * What a store on disk tells of itself, for metrics. Counts begin when it is opened.
+ * The metrics of a store on disk. Counts begin when it is opened.
  *
- * @param fileBytes of its table files
- * @param cacheBytes that its block cache holds
- * @param level0Files of level 0, each of which a read may have to ask
- * @param pendingCompactionBytes that compactions have to write until all levels have their size
- * @param stalledMicros for which writes have waited for flushes and compactions
+ * @param fileBytes the size of its table files
+ * @param cacheBytes the size of its block cache's content
+ * @param level0Files the files in level 0, each of which a read may have to check
+ * @param pendingCompactionBytes what compactions must write until all levels have their target size
+ * @param stalledMicros how long writes have waited for flushes and compactions
  */
 public record StoreStatus(
         Gets gets,
@@ -20,8 +20,8 @@ public record StoreStatus(
     /**
      * The reads of single keys.
      *
-     * @param cacheHits of these, the ones that memtables and the block cache have answered
-     * @param readBytes that the others have read from files
+     * @param cacheHits the reads that memtables and the block cache have answered
+     * @param readBytes what the other reads have read from files
      */
     public record Gets(long count, long cacheHits, long readBytes) {}
 }

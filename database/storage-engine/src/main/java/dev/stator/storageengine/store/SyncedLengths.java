@@ -15,8 +15,8 @@ import org.rocksdb.FileOperationInfo;
 /**
  * Notes how much of each file RocksDB has synced, so that the rest can be cut off before the next
  * start: then SIGKILL stands for a power failure, as with {@link
- * dev.stator.storageengine.disk.VolatileDisk}. That is enough, since RocksDB only appends. It does
- * not tell of the small files that it replaces as a whole, nor of names; these survive.
+ * dev.stator.storageengine.disk.VolatileDisk}. That is enough, since RocksDB only appends. RocksDB
+ * does not report the small files that it replaces as a whole, or changes of names; these survive.
  */
 final class SyncedLengths extends AbstractEventListener {
     static final String NOTES = "synced-lengths";
@@ -32,7 +32,7 @@ final class SyncedLengths extends AbstractEventListener {
         notes = directory.resolve(NOTES);
     }
 
-    /** Cuts off what was not synced; a file of which nothing was is removed. */
+    /** Truncates each file to its synced length, and deletes those that were never synced. */
     static void loseUnsynced(Path directory) throws IOException {
         Path notes = directory.resolve(NOTES);
         if (!Files.exists(notes)) {
@@ -54,7 +54,8 @@ final class SyncedLengths extends AbstractEventListener {
             }
         }
         Files.delete(
-                notes); // A name may come again, for an ingested file of which nothing is told.
+                // A name may be reused for an ingested file, whose writes RocksDB does not report.
+                notes);
     }
 
     @Override
@@ -62,7 +63,7 @@ final class SyncedLengths extends AbstractEventListener {
         return true;
     }
 
-    /** Every write is at the end of its file; the offset that RocksDB tells is always zero. */
+    /** Every write is at the end of its file; the offset that RocksDB reports is always zero. */
     @Override
     public void onFileWriteFinish(FileOperationInfo write) {
         if (!isOfStore(write)) {
@@ -82,7 +83,7 @@ final class SyncedLengths extends AbstractEventListener {
         }
     }
 
-    /** Files elsewhere are not its own. */
+    /** Returns whether a file is in the store's directory. */
     private boolean isOfStore(FileOperationInfo operation) {
         return Path.of(operation.getPath()).equals(notes.resolveSibling(name(operation)));
     }

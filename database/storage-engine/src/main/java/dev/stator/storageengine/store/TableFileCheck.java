@@ -16,7 +16,7 @@ import org.rocksdb.SstFileReaderIterator;
 
 /**
  * Reads the table files of a RocksDB for their checksums. A scan takes a block from the cache
- * without a look at its file, so each file is opened apart from the database, with no cache. Where
+ * without reading its file, so each file is opened apart from the database, with no cache. Where
  * the file system allows it, the reads also go past the page cache.
  */
 final class TableFileCheck {

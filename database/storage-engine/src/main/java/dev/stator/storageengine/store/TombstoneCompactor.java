@@ -21,15 +21,17 @@ import org.slf4j.LoggerFactory;
  * reported meanwhile, or during the pause that follows, is reported again by its next scan.
  */
 final class TombstoneCompactor {
-    /** A scan takes about a millisecond to pass so many. */
+    /**
+     * The fewest tombstones that cause a compaction. A scan takes about a millisecond to skip them.
+     */
     static final long TOMBSTONES_MIN = 4_096;
 
-    /** A scan that returns more than one row for so many tombstones has other costs. */
+    /** The tombstones for each returned row above which they dominate a scan's cost. */
     private static final int TOMBSTONES_OF_A_ROW = 4;
 
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
-    /** The pause is so many times as long as the compaction before it. */
+    /** The pause is this many times as long as the compaction before it. */
     private static final int PAUSE_TIMES = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(TombstoneCompactor.class);
@@ -40,7 +42,8 @@ final class TombstoneCompactor {
     private final UseGuard guard;
 
     /**
-     * The binding makes the flag with the first setCanceled, and a compaction must begin with it.
+     * The Java binding creates the cancellation flag at the first setCanceled, and it must exist
+     * before a compaction begins.
      */
     private final CompactRangeOptions options =
             new CompactRangeOptions()
@@ -59,12 +62,12 @@ final class TombstoneCompactor {
         this.guard = guard;
     }
 
-    /** Whether a scan that has passed so many tombstones for so many rows was slowed by them. */
+    /** Returns whether a scan was slowed by the tombstones that it skipped for its rows. */
     static boolean areMany(long tombstones, long rows) {
         return tombstones >= TOMBSTONES_MIN && tombstones > rows * TOMBSTONES_OF_A_ROW;
     }
 
-    /** A scan has passed many tombstones in this range. Returns at once. */
+    /** Reports that a scan has skipped many tombstones in a range. It returns at once. */
     synchronized void report(StoreRange range) {
         if (!compacting && System.nanoTime() - pausedUntilNanos >= 0 && guard.tryEnter()) {
             compacting = true;
@@ -95,12 +98,12 @@ final class TombstoneCompactor {
         pausedUntilNanos = System.nanoTime() + Math.max(PAUSE_NANOS_MIN, PAUSE_TIMES * tookNanos);
     }
 
-    /** Breaks off the compaction that is under way: the store is about to close. */
+    /** Cancels the running compaction, before the store closes. */
     void cancel() {
         options.setCanceled(true);
     }
 
-    /** To be called once the store is not in use any more. */
+    /** Frees native memory, once the store is no longer in use. */
     void close() {
         options.close();
     }

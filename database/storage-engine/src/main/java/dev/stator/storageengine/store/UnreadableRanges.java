@@ -14,19 +14,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges whose rows a store has lost to damage. A row that is found in a hole is sound: it was
- * written later. That a row is absent there says nothing, so such a get fails, and so does a scan
- * that reaches a hole. A range delete closes a hole.
+ * The key ranges whose rows a store has lost to damage. A row that is found in such a range is
+ * valid, since it was written later. An absent row may have been lost, so such a get fails, and so
+ * does a scan that reaches the range. A range delete makes the range readable again.
  */
 record UnreadableRanges(StoreRanges keys) {
     static final UnreadableRanges NONE = new UnreadableRanges(StoreRanges.NONE);
 
-    /** Beyond so many the last one grows to include the next. */
+    /** Beyond this number, the last two ranges are joined. */
     static final int RANGES_MAX = 4_096;
 
     /**
-     * Their key among the positions. It is no group's, so a version that knows no holes takes the
-     * whole store for damaged and sets it aside.
+     * The key under which the ranges are stored among the positions. It is no group's key, so a
+     * release that does not know it treats the whole store as damaged and sets it aside.
      */
     static final byte[] KEY = "holes".getBytes(StandardCharsets.US_ASCII);
 
@@ -49,7 +49,10 @@ record UnreadableRanges(StoreRanges keys) {
         return new UnreadableRanges(more);
     }
 
-    /** Returns this very object where the batches close nothing. */
+    /**
+     * Returns the ranges that remain after the batches' range deletes; the same object if nothing
+     * changes.
+     */
     UnreadableRanges after(List<StoreBatch> batches) {
         StoreRanges left = withoutDeleted(keys, batches);
         return left.equals(keys) ? this : new UnreadableRanges(left);
@@ -65,7 +68,7 @@ record UnreadableRanges(StoreRanges keys) {
         return left;
     }
 
-    /** Returns what a get has found, unless that is nothing in a hole. */
+    /** Returns a get's result, or fails if it has found no row in an unreadable range. */
     byte @Nullable [] checked(byte[] key, byte @Nullable [] found) throws CorruptStoreException {
         if (found == null && keys.contains(key)) {
             throw lost();
@@ -73,7 +76,9 @@ record UnreadableRanges(StoreRanges keys) {
         return found;
     }
 
-    /** Visits the rows up to the first hole, and fails there if the visitor wants more. */
+    /**
+     * Visits the rows up to the first unreadable range, and fails there if the visitor wants more.
+     */
     void scan(StoreRange range, boolean forward, ItemVisitor visitor, Rows rows)
             throws IOException {
         if (!keys.intersects(range)) {
@@ -99,7 +104,9 @@ record UnreadableRanges(StoreRanges keys) {
         return new CorruptStoreException("the store has lost the rows of these keys to damage");
     }
 
-    /** A version, the number of ranges and the two keys of each, checksummed as items are. */
+    /**
+     * Encodes a version, the number of ranges and the two keys of each, checksummed as items are.
+     */
     byte[] encode() {
         BinaryWriter writer = new BinaryWriter();
         writer.writeByte(VERSION);

@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps what is closed from being used, and what is in use from being closed: native memory that is
- * touched after it was freed takes the whole process down. States: open (with a count of users),
- * closing (the same, nobody comes in), closed (count 0).
+ * Counts the users of a native resource, so that it is neither used after closing nor freed while
+ * in use. An access to freed native memory would crash the process. The guard is <i>open</i>, then
+ * <i>closing</i> (it admits no new users), and <i>closed</i> once the count is zero.
  */
 final class UseGuard {
     private static final long CLOSING = 1L << 62;
@@ -26,7 +26,7 @@ final class UseGuard {
         }
     }
 
-    /** False where it is closed. */
+    /** Adds a user, or returns false if the guard is closing or closed. */
     boolean tryEnter() {
         if (state.incrementAndGet() >= CLOSING) {
             state.decrementAndGet();
@@ -43,13 +43,13 @@ final class UseGuard {
         state.decrementAndGet();
     }
 
-    /** Lets nobody in any more; false where that was done before. */
+    /** Refuses new users from now on. Returns false if it did so already. */
     boolean close() {
         long before = state.getAndUpdate(now -> now | CLOSING);
         return before < CLOSING;
     }
 
-    /** Waits until nobody uses it; false where that takes longer than the given time. */
+    /** Waits until there are no users, and returns false on a timeout. */
     boolean awaitUnused(long millis) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         while (state.get() != CLOSING) {

@@ -7,9 +7,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * RocksDB stalls the writes and flushes of a column family whose level 0 has many files, until they
- * are compacted. Where compactions lack room that would be for ever, and the deletion of a table
- * needs a flush. So the stalls are switched off meanwhile. Single owner.
+ * Turns RocksDB's write stalls off while compactions lack disk space. RocksDB stalls the writes and
+ * flushes of a column family until its level 0 is compacted. Without space that would never happen,
+ * and deleting a table needs a flush. One thread owns it.
  */
 final class WriteStalls {
     private static final int NEVER_FILES = 1 << 20;
@@ -32,7 +32,7 @@ final class WriteStalls {
         long files = Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
         boolean areMany = files >= BackgroundRate.LEVEL0_FILES_MAX;
         if (areMany != areOff) {
-            areOff = areMany; // The options hold even where their file cannot be written.
+            areOff = areMany; // The options take effect even if their file cannot be written.
             db.setOptions(
                     family,
                     MutableColumnFamilyOptions.builder()

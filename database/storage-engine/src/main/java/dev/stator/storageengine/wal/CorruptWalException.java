@@ -18,12 +18,12 @@ public final class CorruptWalException extends IOException {
         this.offset = offset;
     }
 
-    /** The file concerned, by its name in the directory of the log. */
+    /** Returns the file concerned, by its name in the directory of the log. */
     public String file() {
         return file;
     }
 
-    /** Where in the file the damage was met, in bytes. */
+    /** Returns the byte offset of the damage in the file. */
     public long offset() {
         return offset;
     }

@@ -5,7 +5,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * A frame as it stands in a segment, big-endian:
+ * The format of a segment's frames, big-endian:
  *
  * <pre>
  *  0  CRC32C      4  over the node's identity, the segment number and the frame's offset (none of
@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
  * 20  payload
  * </pre>
  *
- * <p>As the checksum covers where the frame stands, bytes of an older file that come to lie in this
- * one (stale blocks, a wrong copy) are no frames here, even where they were frames there.
+ * <p>The checksum covers the frame's position, so bytes of an older file that appear in this one
+ * (stale blocks, a wrong copy) are never valid frames here.
  */
 final class FrameFormat {
     static final int HEADER_BYTES = 20;
@@ -30,7 +30,8 @@ final class FrameFormat {
     private static final long SEAL = (long) FrameKind.SEAL.code << 24;
 
     private final CRC32C crc = new CRC32C();
-    // The binding, then the header without the checksum: one update for both.
+    // Holds node, segment and offset, then the header without its checksum, so that one CRC update
+    // covers both.
     private final ByteBuffer head =
             ByteBuffer.allocate(PREFIX_BYTES + HEADER_BYTES - CHECKSUM_BYTES);
 
@@ -41,16 +42,16 @@ final class FrameFormat {
     }
 
     /**
-     * What a header says of the frame.
+     * The fields of a frame's header.
      *
-     * @param length of the payload, in bytes
+     * @param length the payload's size in bytes
      */
     record Header(FrameKind kind, long groupId, int length) {}
 
     /**
-     * Puts the header of a frame that will stand at the given offset of the segment.
+     * Puts the header of a frame that will be at the given offset of the segment.
      *
-     * @param payload begins with that of the frame
+     * @param payload begins with the frame's payload
      */
     void putHeader(ByteBuffer target, long offset, Header frame, byte[] payload) {
         head.putLong(OFFSET_AT, offset)
@@ -65,8 +66,8 @@ final class FrameFormat {
     }
 
     /**
-     * Whether the bytes at an index of the buffer are a frame that belongs at the given offset. The
-     * frame must lie in the buffer as a whole.
+     * Returns whether the bytes at an index of the buffer are a frame that belongs at the given
+     * offset. The frame must lie in the buffer as a whole.
      */
     boolean isValid(ByteBuffer source, int index, int payloadLength, long offset) {
         head.putLong(OFFSET_AT, offset);
@@ -77,7 +78,9 @@ final class FrameFormat {
         return (int) crc.getValue() == source.getInt(index);
     }
 
-    /** Whether a sync point or a seal may begin there, by one look: all but the checksum. */
+    /**
+     * Returns whether a sync point or a seal may begin at an index, without verifying the checksum.
+     */
     static boolean mayBeSyncPoint(ByteBuffer source, int index) {
         long lengthAndKind = source.getLong(index + 4);
         return lengthAndKind == SYNC_POINT || lengthAndKind == SEAL;

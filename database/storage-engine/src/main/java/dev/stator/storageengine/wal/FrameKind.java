@@ -2,7 +2,7 @@ package dev.stator.storageengine.wal;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a frame of the log is. The codes are part of the format; 0 is never one of them. */
+/** The type of a WAL frame. The codes are part of the format; 0 is never one of them. */
 enum FrameKind {
     /** A record of a group. */
     RECORD(1),
@@ -13,13 +13,11 @@ enum FrameKind {
     /** Everything before this frame had been synced when it was written. No payload. */
     SYNC_POINT(4),
     /**
-     * As a sync point, and the log goes on in the next segment, whose number stands in place of the
-     * group. No payload.
+     * A sync point that ends its segment. The group field has the next segment's number. No
+     * payload.
      */
     SEAL(5),
-    /**
-     * Segments before the one whose number stands in place of the group are given up. No payload.
-     */
+    /** Releases the segments before the one whose number is in the group field. No payload. */
     TRUNCATE(6);
 
     private static final FrameKind[] BY_CODE = byCode();

@@ -6,7 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * From which segment on each group needs the log: that of its newest reset, or its first record.
+ * Tracks the oldest segment that each group needs: that of its newest reset record, or of its first
+ * record.
  */
 final class GroupSegments {
     private final Map<Long, Long> neededFrom = new HashMap<>();
@@ -23,7 +24,9 @@ final class GroupSegments {
         neededFrom.remove(groupId);
     }
 
-    /** The first segment that some group needs, or the given one where none needs an older one. */
+    /**
+     * Returns the first segment that some group needs, or the given one if none needs an older one.
+     */
     long oldestNeeded(long newest) {
         long oldest = newest;
         for (long segment : neededFrom.values()) {
@@ -32,7 +35,7 @@ final class GroupSegments {
         return oldest;
     }
 
-    /** The groups that need the given segment or an older one. */
+    /** Returns the groups that need the given segment or an older one. */
     SortedSet<Long> needing(long segment) {
         SortedSet<Long> groups = new TreeSet<>();
         neededFrom.forEach((group, from) -> {

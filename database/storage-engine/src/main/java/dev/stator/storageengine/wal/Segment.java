@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a log: one per segment, numbered from 1 without gaps. Each begins with a {@link
- * FileHeader}, which is marked where the file was another segment's before. A segment gets its name
- * only once its header is durable, so that a named file without a valid header is damage and never
- * a torn write.
+ * FileHeader}, whose flag is set if the file is reused. A segment gets its name only once its
+ * header is durable, so that a named file without a valid header is damage and never a torn write.
  */
 final class Segment {
     static final int HEADER_BYTES = FileHeader.BYTES;
@@ -38,7 +37,7 @@ final class Segment {
         return "0".repeat(Math.max(0, NAME_DIGITS - digits.length())) + digits;
     }
 
-    /** The numbers of the segments in a directory, in ascending order. */
+    /** Returns the numbers of the segments in a directory, in ascending order. */
     static List<Long> numbers(Disk disk) throws IOException {
         List<Long> numbers = new ArrayList<>();
         for (String name : disk.list()) {
@@ -74,7 +73,7 @@ final class Segment {
     /**
      * Creates an empty segment; it is durable when this returns.
      *
-     * @param spare a file to make it from, see {@link SpareFiles}; null for a new one
+     * @param spare a file to reuse, see {@link SpareFiles}; null for a new one
      */
     static void create(Disk disk, UUID node, long number, @Nullable String spare)
             throws IOException {
@@ -89,7 +88,7 @@ final class Segment {
     }
 
     /**
-     * Fails where the file does not begin as the given segment of the given node.
+     * Fails if the file does not begin as the given segment of the given node.
      *
      * @return whether it was another segment's file, whose bytes may follow the end of the log
      */

@@ -13,7 +13,7 @@ final class SegmentReader {
     /**
      * A valid frame.
      *
-     * @param end the offset behind it
+     * @param end the offset after it
      */
     record Frame(FrameKind kind, long groupId, byte[] payload, long end) {}
 
@@ -26,12 +26,15 @@ final class SegmentReader {
     private ByteBuffer window;
     private long windowStart;
 
-    /** Fails where the file is not that segment. */
+    /** Opens a reader, and fails if the file's header is not that segment's. */
     SegmentReader(DiskFile file, UUID node, long number) throws IOException {
         this(file, node, number, Segment.checkHeader(file, node, number));
     }
 
-    /** Reads a segment whose header may be damaged. Its frames still prove whose they are. */
+    /**
+     * Reads a segment whose header may be damaged. The frames' checksums still verify node and
+     * segment.
+     */
     static SegmentReader ignoringHeader(DiskFile file, UUID node, long number) throws IOException {
         return new SegmentReader(file, node, number, true);
     }
@@ -49,7 +52,7 @@ final class SegmentReader {
         return size;
     }
 
-    /** The frame at an offset, or null where the bytes there are none. */
+    /** Returns the frame at an offset, or null if there is no valid one. */
     @Nullable Frame frameAt(long offset) throws IOException {
         if (!isLoaded(offset, FrameFormat.HEADER_BYTES)) {
             return null;
@@ -77,14 +80,14 @@ final class SegmentReader {
                 offset + FrameFormat.HEADER_BYTES + length);
     }
 
-    /** Whether a valid sync point or seal begins at any byte from the given offset on. */
+    /** Returns whether a valid sync point or seal begins at any byte from the given offset on. */
     boolean hasSyncPointFrom(long from) throws IOException {
         return syncPointFrom(from) >= 0;
     }
 
     /**
-     * Returns the offset of a valid frame behind an invalid one: the next frame if only the payload
-     * is damaged, else the next sync point. It is negative where no sync point follows.
+     * Returns the offset of a valid frame after an invalid one: the next frame if only the payload
+     * is damaged, else the next sync point. It is negative if no sync point follows.
      */
     long frameAfterDamageAt(long offset) throws IOException {
         long syncPoint = syncPointFrom(offset);
@@ -107,17 +110,20 @@ final class SegmentReader {
         return -1;
     }
 
-    /** Whether behind the end of the log the file may hold what it held as another segment. */
+    /**
+     * Returns whether the file is reused, so that an older segment's bytes may follow the end of
+     * the WAL.
+     */
     boolean isReused() {
         return reused;
     }
 
-    /** Whether nothing was ever written at an offset: the log never got there. */
+    /** Returns whether nothing was ever written at an offset: the log never got there. */
     boolean isUnusedFrom(long offset) throws IOException {
         return reused ? frameAt(offset) == null && !hasSyncPointFrom(offset) : isBlankFrom(offset);
     }
 
-    /** Whether the rest of the file is nothing but zeros, as it was preallocated. */
+    /** Returns whether the rest of the file is nothing but zeros, as it was preallocated. */
     boolean isBlankFrom(long from) throws IOException {
         for (long offset = from; isLoaded(offset, 1); offset++) {
             if (window.get((int) (offset - windowStart)) != 0) {
@@ -127,7 +133,7 @@ final class SegmentReader {
         return true;
     }
 
-    /** Writes a stretch of the file over itself, so that the next sync writes it for certain. */
+    /** Writes a range of the file over itself, so that the next sync writes it for certain. */
     void rewrite(long from, long to) throws IOException {
         long offset = from;
         while (offset < to) {

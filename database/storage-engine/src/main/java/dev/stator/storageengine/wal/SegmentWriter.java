@@ -10,12 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * Appends frames to the last segment of a log.
+ * Appends frames to the last segment of the WAL.
  *
- * <p>Whole pages are written, the last one filled up with zeros; a page that was written in part is
- * written again with what follows, over the same bytes, which a power failure meanwhile leaves as
- * they are. So the log needs no page cache, whose upkeep cost more than a third of the processor
- * time of a sync (three logs, 12 KiB a sync: 31 µs and 21 µs).
+ * <p>It writes whole pages, and pads the last one with zeros. A partial page is written again with
+ * the frames that follow. Its earlier bytes are the same, so a power failure during that write does
+ * not harm them. The WAL therefore needs no page cache, which costs more than a third of the
+ * processor time of a sync (three logs, 12 KiB a sync: 31 µs with it and 21 µs without).
  */
 final class SegmentWriter {
     private static final byte[] NO_PAYLOAD = {};
@@ -27,13 +27,13 @@ final class SegmentWriter {
     private final int preallocationBytes;
     private final FrameFormat format;
 
-    /** Of the last page that is not full, and what follows. */
+    /** Holds the last partial page, and the frames that follow it. */
     private final ByteBuffer buffer;
 
     private long bufferStart;
     private long written;
 
-    /** Up to here the file has blocks. */
+    /** The offset up to which the file has allocated blocks. */
     private long allocated;
 
     private SegmentWriter(DiskFile file, UUID node, long number, WriteBuffer writeBuffer) {
@@ -45,10 +45,10 @@ final class SegmentWriter {
     }
 
     /**
-     * Goes on with a segment.
+     * Opens a segment for appends.
      *
-     * @param end where the next frame is to stand
-     * @param writeBuffer the writer's while it is in use
+     * @param end the offset of the next frame
+     * @param writeBuffer belongs to the writer while it is in use
      */
     static SegmentWriter open(Disk disk, UUID node, long number, long end, WriteBuffer writeBuffer)
             throws IOException {
@@ -69,10 +69,10 @@ final class SegmentWriter {
         return writer;
     }
 
-    /** What passes from the writer of one segment to that of the next. */
+    /** The buffer that one segment's writer passes on to the next. */
     record WriteBuffer(ByteBuffer buffer, int preallocationBytes) {
         static WriteBuffer of(WalOptions options) {
-            // Besides what is new, the beginning of the first page.
+            // The extra page holds the partial page that precedes the new frames.
             return new WriteBuffer(
                     pages(options.writeBufferBytes() + PAGE_BYTES), options.preallocationBytes());
         }
@@ -93,7 +93,7 @@ final class SegmentWriter {
         return number;
     }
 
-    /** The offset at which the next frame will stand. */
+    /** Returns the offset at which the next frame will be. */
     long end() {
         return bufferStart + buffer.position();
     }
@@ -118,7 +118,7 @@ final class SegmentWriter {
         append(kind, number, NO_PAYLOAD, 0);
     }
 
-    /** Hands to the system what is new. */
+    /** Writes the new frames to the file, without a sync. */
     void write() throws IOException {
         long end = end();
         if (end == written) {
@@ -147,7 +147,7 @@ final class SegmentWriter {
         append(FrameKind.SEAL, number + 1);
         write();
         Invariants.check(
-                written == end(), "a segment is cut behind its last frame", written, end());
+                written == end(), "a segment is truncated after its last frame", written, end());
         file.truncate(written);
         file.sync();
         file.close();
@@ -158,7 +158,7 @@ final class SegmentWriter {
     }
 
     private void preallocate() throws IOException {
-        // The sync point that follows must find room as well: it is not to change the file's size.
+        // The following sync point must fit as well, so that it does not change the file's size.
         long needed = written + FrameFormat.HEADER_BYTES;
         if (preallocationBytes == 0 || needed <= allocated) {
             return;

@@ -8,76 +8,77 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write-ahead log for all replication groups of a node: their records, opaque here, are
- * appended to one sequence of segments and made durable by one sync for all. Owned by the loop of
- * the log; not thread-safe.
+ * The write-ahead log that all replication groups of a node share. Their records, opaque here, are
+ * appended to one sequence of segments, and one sync makes them all durable. The WAL's event loop
+ * owns it; it is not thread-safe.
  *
  * <h2>Format</h2>
  *
- * A segment is a header ({@link Segment}) and frames without gaps ({@link FrameFormat}), ahead of
- * whose end it is filled with zeros. After every successful sync stands a <em>sync point</em>: a
- * frame which says that everything before it was durable when it was written. It is not synced
- * itself: it is written, and becomes durable, with the batch that follows. Where none follows soon,
- * {@link #writeSyncPoint} writes it. A segment that is full is ended by a <em>seal</em>, a sync
- * point that names the next segment, which was created before.
+ * A segment is a header ({@link Segment}) and consecutive frames ({@link FrameFormat}), followed by
+ * preallocated zeros. A <em>sync point</em> follows every successful sync. This frame states that
+ * everything before it was durable when it was written. It is written and synced with the next
+ * batch, or written by {@link #writeSyncPoint} if none follows soon. A full segment ends with a
+ * <em>seal</em>: a sync point that names the next segment, which exists already.
  *
- * <p>Writes go past the page cache where the file system lets them ({@link Disk#openForPages});
- * what follows holds where it does not, too.
+ * <p>Writes bypass the page cache if the file system allows it ({@link Disk#openForPages}). The
+ * following holds either way.
  *
  * <h2>A torn tail, or damage?</h2>
  *
- * After a crash, what was written since the last successful sync may be there, or any part of it,
- * its pages in any order, with zeros or, on a poor file system, old blocks in between. Where the
- * frames stop being valid, at offset E, recovery therefore has to decide between two cases: these
- * are the remains of an unsynced write, to be cut off, or a synced record was damaged, and the node
- * must not go on, since a replica may have forgotten a vote. The length field of a damaged frame is
- * worth nothing, so nothing is concluded from where it says that the frame ends. The rule:
+ * After a crash, any subset of the pages that were written since the last sync may be present.
+ * Zeros lie between them, or old blocks on a poor file system. Let E be the offset of the first
+ * invalid frame. If E is in an unsynced write, recovery truncates the log there. If a synced record
+ * is damaged, the node must not start, since a replica may have forgotten a vote. A damaged frame's
+ * length cannot be trusted, so recovery uses this rule:
  *
  * <ol>
- *   <li>A valid sync point or seal at any byte after E means damage: when it was written, E was
- *       durable. So does a later segment that holds anything, as a segment is used only after the
- *       seal of the one before was synced.
- *   <li>Otherwise it is a torn tail. Indeed, every batch whose sync succeeded, but the last, is
- *       followed by a sync point that the sync of the next batch made durable together with that
- *       batch; so if E lay in one of them, every sync point after E would have to be gone or
- *       damaged besides.
+ *   <li>A valid sync point or seal at any byte after E means damage, since E was durable when it
+ *       was written. So does a later segment that is not empty, since a segment is used only after
+ *       the previous seal was synced.
+ *   <li>Otherwise E begins a torn tail. Every synced batch except the last is followed by a sync
+ *       point that the next sync made durable. If E were in such a batch, all sync points after E
+ *       would have to be lost too.
  * </ol>
  *
- * What cannot be told apart from inside the log is damage to the last batch when the sync point
- * behind it is lost as well: the power failed right after the sync, and a bit of that same batch
- * flipped later; or a process was killed before the sync point behind its last batch was written.
- * After an orderly {@link #close}, a crash of the process while the log was idle, or once the
- * system has written the page back, the sync point is there and every flipped bit of a record is
- * found. A directory from which the newest segments were removed, or an older copy of it, are for
- * the replication protocol to find.
+ * <p>The rule misses damage to the last batch if its sync point is lost as well: the power failed
+ * right after the sync, or the process was killed before it wrote the sync point. The sync point is
+ * present after an orderly {@link #close}, after a crash of the process while the log was idle, and
+ * once the system has written the page back. Every flipped bit of a record is then detected. The
+ * replication protocol must detect a directory that has lost its newest segments, or is an older
+ * copy.
  *
- * <p>Old bytes are never taken for frames: a frame's checksum covers the node, the segment number
- * and the offset, so it is valid at one place of one log only. At that one place a torn write may
- * have left it; therefore recovery cuts the tail off, durably, before anything is appended behind
- * E.
+ * <p>Old bytes are never mistaken for frames: a frame's checksum covers the node, the segment
+ * number and the offset. A torn write may still have left a frame at its own offset. So recovery
+ * truncates the tail durably before anything is appended at E.
  *
- * <p>Frames between the last sync point and E are valid but perhaps only in the page cache: the
- * process was killed before its sync, or the sync failed, after which the system takes the pages
- * for clean though they were never written. They are replayed, and so they have to be durable:
- * recovery writes them over themselves and syncs. For the same reason a log whose write or sync
- * failed is failed for ever; only a new process that has read it again may go on.
+ * <p>Frames between the last sync point and E are valid, but may be only in the page cache. The
+ * process may have been killed before its sync, or the sync failed and the system now treats
+ * unwritten pages as clean. These frames are replayed, so recovery rewrites and syncs them. For the
+ * same reason a failed write or sync is permanent: only a new process that has read the log again
+ * may continue.
  *
  * <h2>Deletion</h2>
  *
- * A segment can go once every group with records in it has a reset record in a later one, or was
- * forgotten. Deletion goes from the oldest segment upwards and is itself recorded first, so that a
- * missing segment is known from a deleted one. The files of the last few are kept, to be segments
- * again ({@link SpareFiles}); what follows the end of the log is then whatever they held.
+ * A segment can be deleted once every group with records in it has a reset record in a later one,
+ * or was forgotten. Deletion begins at the oldest segment and is logged first, so recovery can
+ * distinguish a missing segment from a deleted one. A few files are kept for reuse ({@link
+ * SpareFiles}), and their old content then follows the end of the log.
  *
  * <h2>Preallocation</h2>
  *
- * A write within the size of the file, to blocks already allocated, spares the sync the journal of
- * the file system. Measured on ext4 (2 cores, virtio disk, 1,500 writes each, three rounds): write
- * and fdatasync of 512 B, appended 2.6–4.3 k/s (median 0.23–0.33 ms), with zeros written 1 MiB
- * ahead 4.7–6.6 k/s (0.14–0.20 ms), with the whole file written before 4.3–6.0 k/s; of 4 KiB
- * 2.6–3.3 k/s against 5.0–6.0 k/s; of 64 KiB, where the zeros double what is written, 1.0–2.5 k/s
- * against 3.2–4.0 k/s. Filling a segment at once would stall the log for 0.1–0.3 s; a MiB at a time
- * costs about a millisecond.
+ * A sync of allocated blocks within the file's size needs no commit of the file system's journal.
+ * These rates of write and fdatasync were measured on ext4 (2 cores, virtio disk, 1,500 writes
+ * each, three rounds):
+ *
+ * <ul>
+ *   <li>512 B: 2.6–4.3 k/s when appended (median 0.23–0.33 ms), 4.7–6.6 k/s with zeros written 1
+ *       MiB ahead (0.14–0.20 ms), and 4.3–6.0 k/s with the whole file written before.
+ *   <li>4 KiB: 2.6–3.3 k/s against 5.0–6.0 k/s.
+ *   <li>64 KiB, where the zeros double what is written: 1.0–2.5 k/s against 3.2–4.0 k/s.
+ * </ul>
+ *
+ * <p>Filling a segment at once would stall the log for 0.1–0.3 s. One MiB at a time costs about a
+ * millisecond.
  */
 public final class SharedWal implements AutoCloseable {
     public static final int PAYLOAD_BYTES_MAX = 32 << 20;
@@ -118,8 +119,8 @@ public final class SharedWal implements AutoCloseable {
     }
 
     /**
-     * Creates the log of a node that is started for the first time, in a directory of its own. What
-     * an earlier first start left that came to no record is taken over.
+     * Creates the WAL of a node that starts for the first time, in its own directory. It reuses the
+     * files of an earlier attempt that wrote no record.
      */
     public static SharedWal create(Disk disk, UUID node, WalOptions options) throws IOException {
         checkUnused(disk, node);
@@ -140,9 +141,9 @@ public final class SharedWal implements AutoCloseable {
 
     /**
      * Opens an existing log and replays it. Everything the visitor was given is durable when this
-     * returns; where it fails instead, what the visitor was given is worth nothing.
+     * returns; if it fails, the caller must discard those records.
      *
-     * @throws CorruptWalException where the log has lost or changed something durable
+     * @throws CorruptWalException if the log has lost or changed something durable
      */
     public static SharedWal open(Disk disk, UUID node, WalOptions options, WalVisitor visitor)
             throws IOException {
@@ -157,18 +158,18 @@ public final class SharedWal implements AutoCloseable {
         new WalReplay(disk, node, visitor).read();
     }
 
-    /** What opening the log found. */
+    /** Returns what opening the log found. */
     public WalRecovery recovery() {
         return recovery;
     }
 
     /**
-     * Appends a record, durable after the next successful {@link #sync}. Records of one batch are
-     * no unit: a crash before the sync may keep the first of them and lose the rest.
+     * Appends a record, durable after the next successful {@link #sync}. A batch is not atomic: a
+     * crash before the sync may keep its first records and lose the rest.
      *
      * @param reset whether it supersedes every earlier record of the group
      * @param payload at most {@link #PAYLOAD_BYTES_MAX}; copied
-     * @throws WalFailedException where the log had failed before
+     * @throws WalFailedException if the log had failed before
      */
     public void append(long groupId, boolean reset, byte[] payload) throws IOException {
         append(groupId, reset, payload, payload.length);
@@ -199,20 +200,20 @@ public final class SharedWal implements AutoCloseable {
         }
     }
 
-    /** Where in its segment the next record will stand. */
+    /** Returns the offset of the next record in its segment. */
     long end() {
         return active.end();
     }
 
-    /** The bytes appended since the last sync, for the caller to bound its batches by. */
+    /** Returns the bytes appended since the last sync, so that the caller can bound its batches. */
     public long unsyncedBytes() {
         return active.end() - syncedEnd;
     }
 
     /**
-     * Makes durable everything appended so far; returns at once where that is nothing.
+     * Makes durable everything appended so far; returns at once if that is nothing.
      *
-     * @throws WalFailedException where the log had failed before
+     * @throws WalFailedException if the log had failed before
      */
     public void sync() throws IOException {
         checkNotFailed();
@@ -232,10 +233,10 @@ public final class SharedWal implements AutoCloseable {
     }
 
     /**
-     * Hands to the system what is left of the last sync, its sync point: to be called when nothing
-     * more is to be appended for now.
+     * Writes the last sync's sync point to the file. The owner calls it when it has nothing more to
+     * append for now.
      *
-     * @throws WalFailedException where the log had failed before
+     * @throws WalFailedException if the log has failed before
      */
     public void writeSyncPoint() throws IOException {
         checkNotFailed();
@@ -265,19 +266,19 @@ public final class SharedWal implements AutoCloseable {
         return SegmentWriter.open(disk, node, number, end, writeBuffer);
     }
 
-    /** At which size a segment is closed. */
+    /** Returns the size at which a segment is sealed. */
     public int segmentBytes() {
         return options.segmentBytes();
     }
 
-    /** How many segments the log has. */
+    /** Returns how many segments the log has. */
     public int segmentCount() {
         return (int) (active.number() - oldest + 1);
     }
 
     /**
-     * The groups that keep the oldest segment from being deleted: those to be asked for a reset
-     * record when there are too many segments. None where there is one segment only.
+     * Returns the groups that keep the oldest segment from being deleted; none if it is the only
+     * one. The caller asks them for a reset record when there are too many segments.
      */
     public SortedSet<Long> groupsPinningOldest() {
         return groups.needing(Math.min(oldest, active.number() - 1));
@@ -317,7 +318,7 @@ public final class SharedWal implements AutoCloseable {
         return deleted;
     }
 
-    /** Gives the space of the files back that are kept to be segments again. */
+    /** Deletes the files that are kept for reuse, to free their space. */
     public void deleteSpareFiles() throws IOException {
         spares.deleteAll();
     }

@@ -8,20 +8,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files of segments that were given up, kept to become segments again: their blocks are there
- * already, so that nothing has to be written ahead of the log, and none are given back to the file
- * system, which takes long. Measured (ext4, mounted with discard, under load): 100 ms for a file of
- * 64 MiB, in which no write was acknowledged.
+ * Keeps the files of released segments for reuse. Their blocks are allocated, so they need no
+ * preallocation. Deleting them would also be slow: 100 ms for a file of 64 MiB, during which no
+ * write was acknowledged (measured on ext4, mounted with discard, under load).
  *
- * <p>They hold frames of segments that were given up durably, and become segments with higher
- * numbers; since a frame is bound to the number of its segment, none of these is valid ever again.
- * For the same reason a segment that recovery takes back is deleted and not kept: its number is
- * used once more.
+ * <p>A file is released durably, and reused under a higher segment number. A frame's checksum
+ * covers that number, so its old frames are never valid again. For the same reason, a segment that
+ * recovery removes is deleted and not kept: its number is used again.
  */
 final class SpareFiles {
     /**
-     * As many as a busy log gives up at a time. More are deleted: a log that grew for a while is to
-     * become small again.
+     * The most files that are kept, which is what a busy WAL releases at a time. Others are
+     * deleted, so that a WAL shrinks again after it has grown.
      */
     private static final int KEPT_MAX = 4;
 
@@ -30,13 +28,13 @@ final class SpareFiles {
     private final Disk disk;
     private final ArrayDeque<String> names = new ArrayDeque<>();
 
-    /** With what an earlier process kept. */
+    /** Takes over the files that an earlier process has kept. */
     SpareFiles(Disk disk) throws IOException {
         this.disk = disk;
         disk.list().stream().filter(name -> name.endsWith(SUFFIX)).forEach(names::add);
     }
 
-    /** Removes segments from the log, durably: the first, and those up to the last exclusively. */
+    /** Durably removes the segments from {@code first} up to, but excluding, {@code last}. */
     void takeSegments(long first, long last) throws IOException {
         List<String> taken = new ArrayList<>();
         for (long number = first; number < last; number++) {
@@ -48,7 +46,8 @@ final class SpareFiles {
                 disk.delete(segment);
             }
         }
-        // Before any of them is written to: after a crash it may be a segment of its old number.
+        // The sync precedes any reuse. Otherwise a crash could bring a file back under its old
+        // number.
         disk.syncDirectory();
         names.addAll(taken);
     }
@@ -59,7 +58,7 @@ final class SpareFiles {
         }
     }
 
-    /** A file to make the next segment from; null where there is none. */
+    /** Returns a file to reuse for the next segment, or null. */
     @Nullable String next() {
         return names.poll();
     }

@@ -2,7 +2,7 @@ package dev.stator.storageengine.wal;
 
 import java.io.IOException;
 
-/** An earlier write or sync of the log failed, after which it takes nothing any more. */
+/** An earlier write or sync of the WAL has failed, so it accepts no more calls. */
 public final class WalFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 

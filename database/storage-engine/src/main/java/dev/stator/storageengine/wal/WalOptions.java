@@ -23,7 +23,7 @@ public record WalOptions(int segmentBytes, int preallocationBytes, int writeBuff
         }
     }
 
-    /** The same with segments of another size. */
+    /** Returns these options with another segment size. */
     public WalOptions withSegmentsOf(int bytes) {
         return new WalOptions(bytes, preallocationBytes, writeBufferBytes);
     }

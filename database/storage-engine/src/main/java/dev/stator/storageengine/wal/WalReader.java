@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the records of a stopped node's WAL, past damage and missing segments, and reads single
- * records again by their place. It changes nothing. {@link SharedWal#check} tells whether the WAL
- * is sound. Owned by one thread.
+ * records again by their address. It changes nothing. {@link SharedWal#check} tells whether the WAL
+ * is intact. Owned by one thread.
  */
 public final class WalReader implements AutoCloseable {
-    /** A place is the segment's number, followed by so many bits of the offset. */
+    /** An address is the segment's number, followed by this many bits of the offset. */
     private static final int OFFSET_BITS = 32;
 
     private final Disk disk;
@@ -27,7 +27,9 @@ public final class WalReader implements AutoCloseable {
     /** Receives the records in their order. */
     public interface Visitor {
         /**
-         * @param address what {@link #payloadAt} takes
+         * Receives a record.
+         *
+         * @param address the argument for {@link #payloadAt}
          */
         void record(long groupId, byte[] payload, long address);
 
@@ -43,7 +45,7 @@ public final class WalReader implements AutoCloseable {
         this.node = node;
     }
 
-    /** Returns the node that the first sound header of a segment names. */
+    /** Returns the node that the first intact header of a segment names. */
     public static Optional<UUID> nodeOf(Disk disk) throws IOException {
         for (long number : Segment.numbers(disk)) {
             try (DiskFile file = disk.open(Segment.name(number))) {
@@ -60,7 +62,7 @@ public final class WalReader implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Visits every record that passes its checksum, but for those of a torn tail. */
+    /** Visits every record that passes its checksum, except for those of a torn tail. */
     public void read(Visitor visitor) throws IOException {
         long expected = 0;
         for (long number : Segment.numbers(disk)) {
@@ -95,7 +97,7 @@ public final class WalReader implements AutoCloseable {
         return false;
     }
 
-    /** Reads a record that was visited once more. */
+    /** Reads a visited record again. */
     public byte[] payloadAt(long address) throws IOException {
         long number = address >>> OFFSET_BITS;
         long offset = address - (number << OFFSET_BITS);

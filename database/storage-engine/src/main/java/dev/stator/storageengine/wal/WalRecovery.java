@@ -6,8 +6,8 @@ import java.util.Optional;
  * What opening a log found.
  *
  * @param records how many records were replayed
- * @param tornTail what was cut off the end of the log, if anything was; unknown, and so empty,
- *     where the file had been another segment's before
+ * @param tornTail what was cut off the end of the log, if anything was; unknown, and so empty, if
+ *     the file had been another segment's before
  */
 public record WalRecovery(long records, Optional<TornTail> tornTail) {
 

@@ -11,9 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a log from its first segment to its end, tells a torn tail from damage, and leaves the last
- * segment such that it can be appended to: everything that was replayed is durable, nothing else is
- * in it. {@link SharedWal} has the argument.
+ * Replays the WAL from its first segment, distinguishes a torn tail from damage, and prepares the
+ * last segment for appends. Afterwards everything that was replayed is durable, and nothing follows
+ * it. {@link SharedWal} explains the rules.
  */
 final class WalReplay {
     private final Disk disk;
@@ -22,23 +22,23 @@ final class WalReplay {
 
     private final GroupSegments groups = new GroupSegments();
     private long records;
-    // Segments before this one were given up.
+    // Segments before this one were released.
     private long first = Segment.FIRST;
     private @Nullable ActiveSegment active;
     private Optional<WalRecovery.TornTail> tornTail = Optional.empty();
-    // Where the last seal stands in its segment.
+    // The offset of the last seal in its segment.
     private long sealOffset;
 
     /**
-     * The segment that the log goes on in.
+     * The segment that takes the next appends.
      *
-     * @param end the offset behind its last valid frame
+     * @param end the offset after its last valid frame
      * @param syncPoint the offset of its last sync point, or of its first frame where it has none
-     * @param syncPointEnd the offset behind that
+     * @param syncPointEnd the offset after that
      */
     record ActiveSegment(long number, long end, long syncPoint, long syncPointEnd) {}
 
-    /** What the log goes on with. */
+    /** The state from which the WAL continues. */
     record Result(
             long firstSegment, ActiveSegment active, GroupSegments groups, WalRecovery report) {}
 
@@ -154,7 +154,7 @@ final class WalReplay {
         }
     }
 
-    /** The frames end in a segment without a seal: it is the last, or it is damaged. */
+    /** Handles a segment whose frames end without a seal: it is the last one, or it is damaged. */
     private void endAt(ActiveSegment last, SegmentReader reader) throws IOException {
         String name = Segment.name(last.number);
         boolean isBlank = reader.isBlankFrom(last.end);
@@ -173,7 +173,7 @@ final class WalReplay {
         active = last;
     }
 
-    /** Whether the segments after the given one are none, or one that was only created. */
+    /** Returns whether no later segment exists, or only one that was created and never used. */
     private boolean isUnusedAfter(long number) throws IOException {
         List<Long> later = Segment.numbers(disk).stream().filter(other -> other > number).toList();
         if (later.isEmpty()) {
@@ -208,9 +208,9 @@ final class WalReplay {
     }
 
     /**
-     * Makes durable what was replayed though perhaps only the page cache holds it, the last sync
-     * point included: it was written after the sync that it stands for. Cuts off everything else,
-     * also where nothing else is seen: an earlier cut may not have reached the device.
+     * Makes the replayed frames durable, since only the page cache may hold them. That includes the
+     * last sync point, which was written after its sync. It always truncates the rest, since an
+     * earlier truncation may not have reached the device.
      */
     private void makeDurable(ActiveSegment last) throws IOException {
         if (last.end == Segment.HEADER_BYTES && last.number > first) {

@@ -4,7 +4,7 @@ package dev.stator.storageengine.wal;
 public interface WalVisitor {
 
     /**
-     * A record of a group.
+     * Receives a record of a group.
      *
      * @param reset whether it supersedes every record of the group before it
      */

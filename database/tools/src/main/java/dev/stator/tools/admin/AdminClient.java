@@ -38,7 +38,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Makes the calls of operators at one node. */
+/** Sends operators' calls to one node. */
 public record AdminClient(BlockingClient client) {
     private static final String OPERATIONS = "StatorAdmin_20261221.";
     private static final String TABLES = "\"Tables\":[";
@@ -74,7 +74,8 @@ public record AdminClient(BlockingClient client) {
     }
 
     /**
-     * Returns the nodes as the asked one hears them; empty where its version does not tell that.
+     * Lists the nodes and whether the called node can reach them; empty if its version does not
+     * report that.
      */
     public Optional<Answered<Nodes>> nodesByReachability()
             throws IOException, InterruptedException {
@@ -222,7 +223,7 @@ public record AdminClient(BlockingClient client) {
                 health.add(ask(new ListAlarms()));
             }
         } catch (UnsupportedCallException e) {
-            // A cluster of an earlier version has no remarks.
+            // A cluster of an earlier version lacks these calls.
         }
     }
 
@@ -238,7 +239,7 @@ public record AdminClient(BlockingClient client) {
     }
 
     /**
-     * @param checksArchive false to judge the replicas alone
+     * @param checksArchive false to check the replicas alone
      */
     public Health health(boolean checksArchive) throws IOException, InterruptedException {
         try {

@@ -5,7 +5,10 @@ import dev.stator.model.admin.ErrorReason;
 import dev.stator.tools.client.BlockingClient;
 import java.io.IOException;
 
-/** A node has answered an operator's call with an error. Unless it is a refusal, it may pass. */
+/**
+ * A node has answered an operator's call with an error. Unless it is a refusal, a retry may
+ * succeed.
+ */
 public sealed class FailedCallException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int SERVER_ERROR = 500;
@@ -19,7 +22,7 @@ public sealed class FailedCallException extends IOException {
         this.detail = detail;
     }
 
-    /** The node has waited in vain for the control plane, which needs a quorum to answer. */
+    /** The node has timed out waiting for the control plane, which needs a quorum to answer. */
     public static final class NoQuorumException extends FailedCallException {
         private static final long serialVersionUID = 1L;
 
@@ -28,7 +31,7 @@ public sealed class FailedCallException extends IOException {
         }
     }
 
-    /** The call itself is refused, as for a wrong key: to ask again does not help. */
+    /** The call itself is refused, as for a wrong key: a retry does not help. */
     public static sealed class RefusedCallException extends FailedCallException {
         private static final long serialVersionUID = 1L;
 

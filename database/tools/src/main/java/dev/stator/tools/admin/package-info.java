@@ -1,4 +1,4 @@
-/** The client of the operations of operators. */
+/** The client of the admin API. */
 @NullMarked
 package dev.stator.tools.admin;
 

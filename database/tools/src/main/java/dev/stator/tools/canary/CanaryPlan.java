@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a canary talks, and as whom.
+ * The endpoints and credentials of a canary run.
  *
  * @param keptTable a table that stays; without one, the run has a table of its own and deletes it
  */

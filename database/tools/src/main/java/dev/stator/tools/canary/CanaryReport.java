@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 
-/** What a canary has seen between two moments. */
+/** A canary's results for one interval. */
 public record CanaryReport(Instant from, Instant to, List<EndpointTally> endpoints) {
     private static final String ROW = "  %-22s %7s %7s %10s %9s %9s";
 
@@ -91,7 +91,10 @@ public record CanaryReport(Instant from, Instant to, List<EndpointTally> endpoin
         out.writeEndObject();
     }
 
-    /** Writes figures as a member, with the names that the server's measure has for them. */
+    /**
+     * Writes statistics as a JSON member, with the names that the server's availability report
+     * uses.
+     */
     public static void write(String name, CallStats stats, JsonGenerator out) {
         out.writeObjectPropertyStart(name);
         out.writeNumberProperty("Requests", stats.calls());

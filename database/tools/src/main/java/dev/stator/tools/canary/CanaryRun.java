@@ -111,7 +111,7 @@ public final class CanaryRun implements AutoCloseable {
         }
     }
 
-    /** Returns whether the process was told to stop. */
+    /** Returns whether the process is shutting down. */
     public boolean isStopping() {
         return stopping.getCount() == 0;
     }

@@ -6,7 +6,10 @@ import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import java.io.IOException;
 
-/** The connection of one round. It is new, so a server that accepts no more is noticed. */
+/**
+ * The connection of one round. Each round opens a new one, to detect a server that no longer
+ * accepts connections.
+ */
 final class EndpointConnection implements Connection, AutoCloseable {
     private final BlockingClient tables;
     private final BlockingClient streams;

@@ -58,7 +58,8 @@ final class AcceptLossCommand extends AdminSubcommand {
                     spec().commandLine(), "give either --all or single losses");
         }
         Answered<Archive> response = client.call(new DescribeArchive(false));
-        // An answer lists only the first losses, and each acceptance brings a new one.
+        // A response lists only the first losses, so the list is fetched again after each
+        // acceptance.
         long count = takesAll ? LossTable.of(response.answer()).count() : names.size();
         for (int i = 0; i < count; i++) {
             SequencedMap<String, String> listed = LossTable.of(response.answer()).acceptable();

@@ -10,7 +10,9 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code stator admin}: what operators ask of a cluster, by way of any of its nodes. */
+/**
+ * {@code stator admin}: the operators' subcommands, which reach a cluster through any of its nodes.
+ */
 final class AdminCommand {
     private final PrintStream out;
     private final Map<String, String> environment;

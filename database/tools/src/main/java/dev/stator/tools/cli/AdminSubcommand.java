@@ -14,11 +14,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A subcommand of {@code stator admin} that asks one question. */
+/**
+ * The base of the subcommands of {@code stator admin} that call one endpoint, and print text or
+ * JSON.
+ */
 abstract class AdminSubcommand implements Callable<Integer> {
     static final long WAIT_STEP_MILLIS = 500;
 
-    /** A wait is given up once nothing has moved for this long. */
+    /** A wait times out after this long without progress. */
     static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     final PrintStream out;
@@ -26,7 +29,7 @@ abstract class AdminSubcommand implements Callable<Integer> {
     private final ServerOptions server;
     private final OptionSpec json = Flags.flag("--json", "Print the result as JSON.");
 
-    /** Where a question prints, and the variables that it reads. */
+    /** A subcommand's output stream and environment variables. */
     record Terminal(PrintStream out, Map<String, String> environment) {}
 
     /** Takes the line for the list of commands, and the further paragraphs of the help. */
@@ -64,7 +67,7 @@ abstract class AdminSubcommand implements Callable<Integer> {
     /** Prints the answer, and returns the exit code. */
     abstract int run(AdminClient client, boolean asJson) throws IOException, InterruptedException;
 
-    /** Prints an answer as JSON or for people, and returns the exit code of a success. */
+    /** Prints an answer as JSON or text, and returns the exit code of a success. */
     final <A> int print(Answered<A> answered, boolean asJson, Function<A, String> asText) {
         out.println(asJson ? answered.json() : asText.apply(answered.answer()));
         return ToolsCommand.OK;

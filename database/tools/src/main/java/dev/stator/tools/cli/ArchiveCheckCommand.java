@@ -18,8 +18,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * {@code stator admin archive-check}. It takes the place that stays, and not the one that goes, so
- * that a typing error or a second name of a place makes it fail.
+ * {@code stator admin archive-check}. Its argument is the location to keep, not the one to delete,
+ * so that a typing error or an alias of a location makes the check fail.
  */
 final class ArchiveCheckCommand extends AdminSubcommand {
     private final PositionalParamSpec location =
@@ -64,7 +64,7 @@ final class ArchiveCheckCommand extends AdminSubcommand {
     private String named() {
         String name = location.getValue();
         String endpoint = store.getValue();
-        // A relative path is meant from here, and not from where the node was started.
+        // A relative path refers to this command's working directory, not the node's.
         return (name.startsWith("s3:") ? name : Path.of(name).toAbsolutePath().normalize())
                 + (endpoint == null ? "" : OldEpoch.AT + endpoint);
     }
@@ -85,7 +85,10 @@ final class ArchiveCheckCommand extends AdminSubcommand {
         return last.answer().hasPassed() ? ToolsCommand.OK : ToolsCommand.FAILED;
     }
 
-    /** Errors are waited out too, because the nodes have just been started. */
+    /**
+     * Polls until the check has a result. Errors are retried, because the nodes may have just been
+     * restarted.
+     */
     private static Answered<ArchiveChecked> await(
             AdminClient client, CheckArchive call, long waitNanos)
             throws IOException, InterruptedException {

@@ -142,7 +142,8 @@ final class ArchiveCommands {
         }
 
         /**
-         * Errors are waited out, because the job survives the death of the control plane's node.
+         * Fetches the restore's job. Errors are retried, because the job survives a failure of
+         * auto-admin's node.
          */
         private JobTable job(AdminClient client) throws IOException, InterruptedException {
             long sinceNanos = System.nanoTime();

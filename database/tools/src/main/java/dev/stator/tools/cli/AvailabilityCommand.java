@@ -24,7 +24,7 @@ final class AvailabilityCommand extends AdminSubcommand {
     private static final int PERIOD_SECONDS = 300;
     private static final int DAY_SECONDS = 86_400;
 
-    /** What the subjects of each measure are. */
+    /** What each measure breaks its counts down by. */
     private static final Map<String, String> SUBJECTS =
             Map.of(
                     "server", "account and table",

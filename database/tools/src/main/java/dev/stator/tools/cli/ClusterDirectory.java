@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
 
 /** The directory and the program of a command that runs a cluster of its own. */
 final class ClusterDirectory {
-    /** The scripts that start this program tell their own path by it. */
+    /** The system property in which the launcher scripts pass their own path. */
     private static final String PROGRAM_PROPERTY = "stator.program";
 
     private final OptionSpec option =

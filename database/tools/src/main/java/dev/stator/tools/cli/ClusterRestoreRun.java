@@ -37,7 +37,7 @@ final class ClusterRestoreRun {
     private static final long POLL_MILLIS = 200;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Errors are waited out for so long, because the jobs survive the death of any node. */
+    /** Errors are retried for this long, because the jobs survive the failure of any node. */
     private static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long THROTTLED_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -61,7 +61,7 @@ final class ClusterRestoreRun {
         this.log = log;
     }
 
-    /** Waits for the plan. All later requests are about its moment. */
+    /** Waits for the plan. All later requests use its point in time. */
     ClusterRestorePlan plan() throws IOException, InterruptedException {
         ClusterRestorePlan plan = fetch(List.of(), 0);
         PlanSummary chosen = plan.summary();
@@ -76,7 +76,7 @@ final class ClusterRestoreRun {
         return plan;
     }
 
-    /** Restores what the plan can, and returns it as it is at the end. */
+    /** Restores all restorable entries, and returns the plan with their final states. */
     ClusterRestorePlan restore(ClusterRestorePlan first) throws IOException, InterruptedException {
         Set<String> wanted = new HashSet<>();
         for (PlanEntry entry : first.entries()) {
@@ -105,7 +105,10 @@ final class ClusterRestoreRun {
         }
     }
 
-    /** What had failed before this run gets another attempt. */
+    /**
+     * Returns whether an entry has ended, and logs that once. One that failed before this run gets
+     * another attempt.
+     */
     private boolean hasEnded(PlanEntry entry) {
         boolean hasEnded =
                 switch (entry.state()) {

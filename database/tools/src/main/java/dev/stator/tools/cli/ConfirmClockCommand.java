@@ -19,7 +19,7 @@ final class ConfirmClockCommand extends AdminSubcommand {
 
     private static final long STEP_MILLIS = 2_000;
 
-    /** A new leader of the control plane must be told again. */
+    /** The confirmation is resent, since a new leader of the control plane does not know of it. */
     private static final int STEPS_PER_CALL = 15;
 
     ConfirmClockCommand(Terminal terminal) {
@@ -56,7 +56,10 @@ final class ConfirmClockCommand extends AdminSubcommand {
         }
     }
 
-    /** Returns why it was not taken, or nothing. An earlier release ends most gaps by itself. */
+    /**
+     * Sends the confirmation. Returns why it was refused, or the empty string. An earlier release
+     * ends most gaps by itself.
+     */
     private static String confirm(AdminClient client) throws IOException, InterruptedException {
         try {
             client.call(AcceptLoss.FUTURE);
@@ -69,7 +72,10 @@ final class ConfirmClockCommand extends AdminSubcommand {
         }
     }
 
-    /** An archive that is not read yet, or a window that ends in the future, has no finding yet. */
+    /**
+     * Returns whether a wrong clock may still hold up a recovery window. Findings alone do not show
+     * that: there is none yet for an unread archive, or for a window that ends in the future.
+     */
     private static boolean isHeldUp(Archive archive) {
         return archive.state() == ArchiveState.OPENING
                 || (!archive.tables().isEmpty()

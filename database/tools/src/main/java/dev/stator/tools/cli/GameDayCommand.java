@@ -92,7 +92,7 @@ final class GameDayCommand implements Callable<Integer> {
         List<String> program = ClusterDirectory.preparedProgram();
         Path used = directory.choose("stator-gameday-");
         out.println("data and logs in " + used);
-        // An earlier report must not pass for that of a run that fails at its start.
+        // If this run fails at its start, an earlier report must not be mistaken for its result.
         Files.writeString(
                 file,
                 HtmlReport.of(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 
-/** {@code stator import}: brings the items of files into a table. */
+/** {@code stator import}: loads the items of files into a table. */
 final class ImportCommand implements Callable<Integer> {
     private final PrintStream out;
     private final PrintStream err;
@@ -255,7 +255,10 @@ final class ImportCommand implements Callable<Integer> {
                         badRows.getValue()));
     }
 
-    /** The same for the same import: what changes how rows are counted makes another one. */
+    /**
+     * Returns the default state file. Its name is the same for the same import, and differs with
+     * the options that change how rows are counted.
+     */
     private Path stateFile(String name, List<Path> paths) {
         CRC32 digest = new CRC32();
         @Nullable String given = format.getValue();
@@ -352,7 +355,7 @@ final class ImportCommand implements Callable<Integer> {
     private @Nullable Character givenSeparator() {
         String text = separator.getValue();
         if (text == null) {
-            // A header tells the separator better than the name of the format does.
+            // Detecting the separator from a header is more reliable than the format's name.
             @Nullable String name = format.getValue();
             return "tsv".equalsIgnoreCase(name) && !all(columns).isEmpty()
                     ? Character.valueOf('\t')

@@ -1,6 +1,6 @@
 package dev.stator.tools.cli;
 
-/** Where the process begins. */
+/** The entry point of the tools' program. */
 public final class Main {
     private Main() {}
 

@@ -85,7 +85,10 @@ final class NodeCommands {
             return health.isHealthy() ? ToolsCommand.OK : ToolsCommand.FAILED;
         }
 
-        /** Errors are waited out too: the asked node may be the one that is starting. */
+        /**
+         * Polls until the cluster is healthy or the deadline passes. Errors are retried, since the
+         * called node may be starting.
+         */
         private Health await(AdminClient client, long deadlineNanos)
                 throws IOException, InterruptedException {
             while (true) {
@@ -121,7 +124,7 @@ final class NodeCommands {
         }
     }
 
-    /** One about a node. */
+    /** A subcommand whose argument is a node's name. */
     abstract static class NodeSubcommand extends AdminSubcommand {
         private final PositionalParamSpec node =
                 PositionalParamSpec.builder()

@@ -6,7 +6,10 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Shows how a transfer goes: a bar on a terminal, a line now and then elsewhere. */
+/**
+ * Shows the progress of an import or export: a bar on a terminal, and a line every ten seconds
+ * elsewhere.
+ */
 final class ProgressBar implements ImportExportProgress, AutoCloseable {
     private static final int BAR_WIDTH = 30;
     private static final int WIDTH = 79;

@@ -5,7 +5,10 @@ import java.io.Console;
 import java.io.PrintStream;
 import java.util.Locale;
 
-/** One line that is written again and again where there is a terminal; else one line each time. */
+/**
+ * Prints a benchmark's progress. On a terminal each update overwrites the last; elsewhere it is a
+ * new line.
+ */
 final class ProgressLine implements BenchProgress {
     private static final int WIDTH = 79;
 
@@ -17,7 +20,8 @@ final class ProgressLine implements BenchProgress {
         this.terminal = terminal;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // It is null again where there is none, from JDK 25 on.
+    // Since JDK 25 the console is again null without a terminal.
+    @SuppressWarnings("SystemConsoleNull")
     static boolean isTerminal() {
         Console console = System.console();
         return console != null && console.isTerminal();

@@ -102,7 +102,10 @@ final class ReplicationCommand extends AdminSubcommand {
                 : "equal: all regions have the same items";
     }
 
-    /** Errors are waited out, since the verification goes on without this node. */
+    /**
+     * Polls until all verifications are done or time out. Errors are retried, since a verification
+     * continues without the called node.
+     */
     private List<ReplicatedTable> await(AdminClient client, List<PendingVerification> pending)
             throws IOException, InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout.<Integer>getValue());

@@ -114,7 +114,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
         String location = from.getValue();
         List<String> names = tables.getValue();
         try {
-            // A relative path is meant from here, and not from where the node was started.
+            // A relative path refers to this command's working directory, not the node's.
             boolean isPath =
                     !location.isBlank() && !location.contains("://") && !location.startsWith("s3:");
             return new RestoreSource(
@@ -137,7 +137,10 @@ final class RestoreClusterCommand implements Callable<Integer> {
         return flag.<Boolean>getValue();
     }
 
-    /** The standard output is the JSON's alone, if that is asked for. */
+    /**
+     * Prints a line. With {@code --json} it goes to standard error, so that standard output has
+     * only the JSON.
+     */
     private void log(String line) {
         if (isSet(json)) {
             spec.commandLine().getErr().println(line);

@@ -4,13 +4,13 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 
-/** Parses the moment that {@code stator admin restore} restores. */
+/** Parses the point in time to which {@code stator admin restore} restores. */
 final class RestoreTime {
 
     private RestoreTime() {}
 
     /**
-     * Returns the moment in seconds since 1970.
+     * Returns the time in seconds since 1970.
      *
      * @throws IllegalArgumentException if the text is neither such a number nor a time with an
      *     offset

@@ -69,7 +69,10 @@ final class ScrubCommand extends AdminSubcommand {
                 : ToolsCommand.FAILED;
     }
 
-    /** Errors are waited out: healing a leader of the system group moves the control plane. */
+    /**
+     * Polls until the scrub is done or stalls. Errors are retried, since repairing the system
+     * group's leader moves the control plane.
+     */
     private void await(AdminClient client, ScrubTracker tracker, RowBuffer rows)
             throws IOException, InterruptedException {
         long movedNanos = System.nanoTime();

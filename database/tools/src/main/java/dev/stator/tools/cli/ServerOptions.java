@@ -16,8 +16,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Where a client's requests go and who signs them, as the AWS CLI is told: by flags, and by the
- * same variables of the environment.
+ * A command's endpoint and credentials, from the same flags and environment variables as in the AWS
+ * CLI.
  */
 final class ServerOptions {
     /** For the help of the commands that use a proxy. */

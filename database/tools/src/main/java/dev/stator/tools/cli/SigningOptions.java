@@ -14,8 +14,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Who signs a client's requests and whom it trusts, as the AWS CLI is told: by flags, variables and
- * profiles.
+ * A command's credentials and trusted certificates, from flags, environment variables and profiles
+ * as in the AWS CLI.
  */
 final class SigningOptions {
     private static final String SERVICE = "dynamodb";
@@ -66,8 +66,9 @@ final class SigningOptions {
     }
 
     /**
-     * A profile that no flag names may be meant for other programs. Where it gives no key, a server
-     * that takes any key is content, and the refusal of another server tells why there is none.
+     * Resolves the credentials. A profile that no flag names may be meant for other programs, so
+     * the key "any" is used if it yields none. A server without credentials accepts that key;
+     * another server's refusal is reported with the profile's error.
      */
     Credentials credentials() {
         String named = profile.getValue();

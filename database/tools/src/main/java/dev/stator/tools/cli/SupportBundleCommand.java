@@ -100,7 +100,7 @@ final class SupportBundleCommand implements Callable<Integer> {
                 SupportBundle bundle = new SupportBundle(create(file), now)) {
             bundle.add("tool.txt", versions());
             List<Supplier<BlockingClient>> clients = new ArrayList<>();
-            // The collector's deadline comes first.
+            // The clients wait one second longer, so that the collector's deadline expires first.
             endpoints.forEach(each ->
                     clients.add(() -> new BlockingClient(loop, each, credentials, seconds + 1)));
             isAnswered =

@@ -35,7 +35,7 @@ final class ThrottlingOptions {
                     "--reset",
                     "Return to the default limits and the configured mode. Accounts keep their own quotas. With --account: delete that account's own quotas.");
 
-    /** By the members of the request. */
+    /** The numeric flags, by the name of their member in the request. */
     private final Map<String, OptionSpec> numbers = new LinkedHashMap<>();
 
     ThrottlingOptions() {

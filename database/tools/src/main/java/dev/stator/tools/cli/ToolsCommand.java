@@ -30,7 +30,7 @@ public final class ToolsCommand {
     /** The command did what was asked. */
     static final int OK = 0;
 
-    /** It could not, or everything that it asked for failed. */
+    /** The command failed, or all its requests did. */
     static final int FAILED = 1;
 
     /** The flags are wrong. */

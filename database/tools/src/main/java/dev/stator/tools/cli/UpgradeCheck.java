@@ -31,8 +31,14 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Checks the health, reads what the nodes have measured, and runs a canary. Only the nodes' measure
- * needs this version; the rest works with every node that has {@code stator admin}.
+ * Decides whether a rolling upgrade may restart the next node.
+ *
+ * <p>The verdict is "wait" if the cluster is unhealthy or unreachable, before or after a canary's
+ * rounds. It is "stop" if the canary fails, or if errors or latency have risen above the {@link
+ * Baseline}. Otherwise it is "go". Only "go" updates the stored baseline.
+ *
+ * <p>Nodes of earlier versions report no request statistics; the rest works with every node that
+ * supports {@code stator admin}.
  */
 final class UpgradeCheck implements AutoCloseable {
     /** Enough for more than a hundred reads, and as many writes. */
@@ -40,7 +46,7 @@ final class UpgradeCheck implements AutoCloseable {
 
     private static final Duration ROUNDS_LIMIT = Duration.ofSeconds(30);
 
-    /** How far back the nodes' measure is read at most. */
+    /** The longest period for which the nodes' statistics are read. */
     private static final Duration WINDOW_MAX = Duration.ofMinutes(2);
 
     private final CanaryPlan plan;
@@ -55,7 +61,7 @@ final class UpgradeCheck implements AutoCloseable {
     record CheckOptions(
             Optional<Path> stateFile, Path stateDirectory, double latencyFactor, boolean accepts) {}
 
-    /** The check cannot go on, and a later one may. */
+    /** Ends a check with the verdict "wait": a later check may pass. */
     private static final class NotYetException extends Exception {
         private static final long serialVersionUID = 1L;
         private final transient List<String> reasons;
@@ -77,7 +83,8 @@ final class UpgradeCheck implements AutoCloseable {
     }
 
     /**
-     * @throws IOException if a later check would fail too: the key is refused, or the state's file
+     * @throws IOException if a later check would fail too: the key is refused, or the state file is
+     *     unusable
      */
     UpgradeResult run() throws IOException, InterruptedException {
         try {
@@ -105,7 +112,7 @@ final class UpgradeCheck implements AutoCloseable {
         // The rounds took a while, and the verdict is about the present.
         Health health = requireHealth(first, notes::add);
         if (!health.isHealthy()) {
-            // Below level 9 a node knows exactly how its own replicas are, and tells no other.
+            // Below feature level 9 a node reports the exact state only of its own replicas.
             for (CanaryPlan.Target target : plan.targets().subList(1, plan.targets().size())) {
                 requireHealth(target.tables(), _ -> {});
             }
@@ -128,7 +135,7 @@ final class UpgradeCheck implements AutoCloseable {
     }
 
     /**
-     * @param losses takes the lost backups and windows, which hold up no upgrade
+     * @param losses takes the lost backups and recovery windows, which hold up no upgrade
      */
     private Health requireHealth(Endpoint endpoint, Consumer<String> losses)
             throws IOException, InterruptedException, NotYetException {
@@ -143,7 +150,10 @@ final class UpgradeCheck implements AutoCloseable {
         return health;
     }
 
-    /** The nodes compare this too, but not those of earlier versions, nor below level 10. */
+    /**
+     * Checks that all routers or none require access keys. The nodes check this too, but not in
+     * earlier versions, nor below feature level 10.
+     */
     private void requireKeysOfAllOrNone()
             throws IOException, InterruptedException, NotYetException {
         if (plan.targets().size() == 1) {

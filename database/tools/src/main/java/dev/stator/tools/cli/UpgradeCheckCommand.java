@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/** {@code stator admin upgrade-check}: says whether the next node may be restarted. */
+/** {@code stator admin upgrade-check}: reports whether the next node may be restarted. */
 final class UpgradeCheckCommand implements Callable<Integer> {
     /** The exit code where errors or latency have risen. */
     static final int STOP = 3;

@@ -1,7 +1,7 @@
 package dev.stator.tools.client;
 
 /**
- * What signs a request.
+ * An AWS access key.
  *
  * @param sessionToken comes with a temporary key; empty without one
  */
@@ -9,7 +9,7 @@ public record AccessKey(String id, String secret, String sessionToken) {
     /** A server without configured credentials accepts it. */
     public static final AccessKey ANY = new AccessKey("any", "any", "");
 
-    /** Leaves out what is secret. */
+    /** Omits the secret and the session token. */
     @Override
     public String toString() {
         return "AccessKey[" + id + "]";

@@ -8,11 +8,11 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection with at most one request under way. Everything happens on its event loop's thread.
+ * A connection with at most one request in flight. Everything happens on its event loop's thread.
  *
- * <p>States: not connected, idle, waiting for an answer, closed. The owner hears once of each
- * request, by {@link ConnectionListener#answered} or {@link ConnectionListener#failed}, and once of
- * the end.
+ * <p>States: not connected, idle, waiting for an answer, closed. The listener is notified once for
+ * each request, by {@link ConnectionListener#answered} or {@link ConnectionListener#failed}, and
+ * once when the connection closes.
  */
 public final class ApiConnection extends ChannelInboundHandlerAdapter {
     private final ConnectionListener listener;
@@ -21,18 +21,20 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
     private boolean waiting;
     private String refusal = "cannot connect";
 
-    /** Who uses a connection. */
+    /** Receives a connection's events. */
     public interface ConnectionListener {
-        /** It may send a request: it has just been connected, or has read an answer. */
+        /** The connection can take a request: it has just connected, or has read a response. */
         void idle(ApiConnection connection);
 
-        /** The answer has come; it must be read before this returns, and nothing sent. */
+        /**
+         * A response has arrived. It is valid only during this call, which must not send a request.
+         */
         void answered(ApiConnection connection, ResponseParser answer);
 
-        /** The request under way will have no answer; {@link #closed} follows. */
+        /** The request in flight will have no answer; {@link #closed} follows. */
         void failed(ApiConnection connection, String errorType);
 
-        /** It is of no more use. */
+        /** The connection is closed, or could not be opened. */
         void closed(ApiConnection connection);
     }
 
@@ -40,7 +42,7 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
         this.listener = listener;
     }
 
-    /** Notes why the connection does not come about. */
+    /** Records why the connection could not be established. */
     void refused(String reason) {
         refusal = reason;
     }
@@ -50,7 +52,7 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
         return refusal;
     }
 
-    /** Sends a request; none may be under way. */
+    /** Sends a request; none may be in flight. */
     public void send(RequestSigner signer, String operation, byte[] body, int bodyLength) {
         if (waiting) {
             throw new IllegalStateException("a request is under way");
@@ -62,13 +64,12 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
         channel.writeAndFlush(request, channel.voidPromise());
     }
 
-    /** Ends it; the request under way fails for that reason. */
+    /** Closes the connection, and fails the request in flight with that error. */
     public void abandon(String errorType) {
         fail(errorType);
         close();
     }
 
-    /** Ends it. */
     public void close() {
         if (context != null) {
             context.close();

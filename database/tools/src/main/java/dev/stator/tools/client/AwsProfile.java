@@ -24,7 +24,7 @@ public final class AwsProfile implements KeySource {
 
     private static final int FILE_BYTES_MAX = 4 << 20;
 
-    /** The files do not say when a key expires, so they are read again and again. */
+    /** The files do not state when a key expires, so they are reread periodically. */
     private static final int REREAD_SECONDS = 1;
 
     /**

@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long to wait between attempts: a random part of a bound that doubles, so that many who were
- * refused at once do not come back at once. Owned by one thread.
+ * Exponential backoff with full jitter, so that clients that were refused together do not retry
+ * together. Owned by one thread.
  */
 public final class Backoff {
     private static final long FIRST_MILLIS = 50;

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one at a time on one connection, and waits for each answer. It connects when it must: for
- * the first call, and after the server has closed the connection. Owned by one thread.
+ * Sends one call at a time on one connection, and blocks until its response. It connects for the
+ * first call, and again after the connection has closed. Owned by one thread.
  */
 public final class BlockingClient implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 60;
@@ -41,12 +41,12 @@ public final class BlockingClient implements AutoCloseable {
     private final int timeoutSeconds;
     private volatile Session session = new Session();
 
-    /** Uses that loop, which stays its owner's. */
+    /** Creates a client. The caller keeps ownership of the loop. */
     public BlockingClient(ClientLoop loop, Endpoint endpoint, Credentials credentials) {
         this(loop, endpoint, credentials, TIMEOUT_SECONDS);
     }
 
-    /** One that waits for each answer only so long. */
+    /** Creates a client with that timeout for each call. */
     public BlockingClient(
             ClientLoop loop, Endpoint endpoint, Credentials credentials, int timeoutSeconds) {
         this.loop = loop;
@@ -71,12 +71,12 @@ public final class BlockingClient implements AutoCloseable {
             return !errorType.startsWith(UNNAMED);
         }
 
-        /** Returns whether the error says that the caller asks too much at present. */
+        /** Returns whether the error is one of throttling. */
         public boolean isThrottled() {
             return THROTTLED.contains(errorType);
         }
 
-        /** Returns what an error says; the whole body where it has no message. */
+        /** Returns the error's message, or the whole body if it has none. */
         public String message() {
             String message = ErrorAnswer.of(body).message();
             return message.isEmpty() ? text() : message;
@@ -152,8 +152,8 @@ public final class BlockingClient implements AutoCloseable {
     }
 
     /**
-     * All that happens on the loop's thread. An abandoned line is never used again, so the late
-     * events of its connection cannot end or answer another call.
+     * The connection state, confined to the loop's thread. An abandoned session is never reused, so
+     * late events of its connection cannot complete another call.
      */
     private final class Session implements ApiConnection.ConnectionListener {
         private @Nullable ApiConnection open;
@@ -222,7 +222,7 @@ public final class BlockingClient implements AutoCloseable {
 
         @Override
         public void closed(ApiConnection connection) {
-            // One that has failed may be told of later, when another is open.
+            // A failed connection may report its close late, when another is already open.
             if (open == connection || open == null) {
                 open = null;
                 end(new ConnectException(connection.refusal()));

@@ -28,7 +28,7 @@ public final class ClientLoop implements AutoCloseable {
     private final Bootstrap bootstrap;
     private final @Nullable Path caBundle;
 
-    /** Made by the loop's thread when it first meets an endpoint that is encrypted. */
+    /** Created on the loop's thread for the first HTTPS endpoint. */
     private @Nullable SslContext tls;
 
     public ClientLoop() {
@@ -36,7 +36,7 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     /**
-     * @param caBundle whose certificates are trusted, in PEM; null for those that Java trusts
+     * @param caBundle a PEM file of trusted certificates; null for Java's defaults
      */
     public ClientLoop(@Nullable Path caBundle) {
         this.caBundle = caBundle;
@@ -58,7 +58,7 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     /**
-     * Begins to connect; the owner hears how it went, on this loop's thread.
+     * Begins to connect; the listener gets the result, on this loop's thread.
      *
      * @param address as {@link Endpoint#address} gives it
      */
@@ -85,7 +85,7 @@ public final class ClientLoop implements AutoCloseable {
                 });
     }
 
-    /** Adds what lies between a connection and its socket. */
+    /** Adds the proxy and TLS handlers that the endpoint needs. */
     private void addProxyAndTls(Endpoint endpoint, SocketChannel channel, ApiConnection connection)
             throws SSLException {
         Proxy proxy = endpoint.proxy();

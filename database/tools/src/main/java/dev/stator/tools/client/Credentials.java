@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who signs requests, and for which service of which region. A key that has a source is read again
- * when it is due, and when a server refuses it. Safe for several threads.
+ * The access key, region and service with which requests are signed. A key that has a source is
+ * read again when it is due, and when a server refuses it. Safe for several threads.
  */
 public final class Credentials {
     private static final Set<String> EXPIRED = Set.of("ExpiredTokenException", "ExpiredToken");
 
-    /** The service answers so once a key is withdrawn, or has expired long ago. */
+    /** DynamoDB's errors for a key that is revoked, or expired long ago. */
     private static final Set<String> UNKNOWN =
             Set.of("UnrecognizedClientException", "InvalidClientTokenId");
 
@@ -26,10 +26,10 @@ public final class Credentials {
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile KeySource.CachedKey current;
 
-    /** What a user should know when the key is refused; empty for nothing. */
+    /** Explains a refusal of the key to the user; may be empty. */
     private volatile String hint;
 
-    /** Credentials that hold until they are withdrawn. */
+    /** Creates credentials with a permanent key. */
     public Credentials(String accessKeyId, String secret, String region, String service) {
         this(new AccessKey(accessKeyId, secret, ""), "", region, service);
     }
@@ -94,14 +94,13 @@ public final class Credentials {
     }
 
     /**
-     * Returns whether the error is that of an expired key, which somebody may yet replace at its
-     * source.
+     * Returns whether the error is that of an expired key, which may yet be replaced at its source.
      */
     public boolean mayBeReplaced(String errorType) {
         return source != null && EXPIRED.contains(errorType);
     }
 
-    /** Returns what to add to the message of an error: nothing, or a remark in parentheses. */
+    /** Returns what to add to the message of an error: nothing, or a hint in parentheses. */
     public String hintFor(String errorType) {
         String text = hint;
         return text.isEmpty() || !isRefusal(errorType) ? "" : " (" + text + ")";
@@ -117,7 +116,7 @@ public final class Credentials {
                 current = source.read();
                 hint = "";
             } catch (IOException e) {
-                // The present key may still be valid, so the failure is told only once it is
+                // The present key may still be valid, so the failure is reported only once it is
                 // refused.
                 current =
                         new KeySource.CachedKey(outdated, Instant.now().plusSeconds(RETRY_SECONDS));
@@ -127,7 +126,7 @@ public final class Credentials {
         return !key().equals(outdated);
     }
 
-    /** Leaves out what is secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "Credentials[" + key().id() + " " + region + "/" + service + "]";

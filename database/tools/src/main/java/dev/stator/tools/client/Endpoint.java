@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an implementation of the API answers, by HTTP with or without TLS.
+ * The HTTP or HTTPS address of a server of the DynamoDB API.
  *
  * @param name what reports call it
  * @param proxy null where it is reached directly
@@ -22,7 +22,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
-    /** The hosts of the service's tables: of a region, or of an account in it. */
+    /** Matches DynamoDB's regional and account-based host names. */
     private static final Pattern AWS_HOST =
             Pattern.compile(
                     "(?:dynamodb|[0-9]{12}\\.ddb)(-fips)?\\.([a-z0-9-]+)\\.(amazonaws\\.com(?:\\.cn)?|api\\.aws)");
@@ -42,7 +42,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
     }
 
     /**
-     * Returns the same, reached through the proxy that the variables name for it.
+     * Returns this endpoint, reached through the proxy that the variables name for it.
      *
      * @throws IllegalArgumentException if that is no HTTP proxy
      */
@@ -77,7 +77,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
         return "https".equals(uri.getScheme());
     }
 
-    /** As it goes into the Host header. */
+    /** Returns the value of the Host header. */
     public String host() {
         return uri.getPort() < 0 ? uri.getHost() : uri.getHost() + ":" + uri.getPort();
     }

@@ -3,10 +3,10 @@ package dev.stator.tools.client;
 import java.io.IOException;
 import java.time.Instant;
 
-/** A place from which an access key can be read again, after it has been replaced there. */
+/** A source from which an access key can be read again after it was rotated. */
 @FunctionalInterface
 public interface KeySource {
-    /** Reads the key. This may take as long as another program runs. */
+    /** Reads the key. This may block while a credential process runs. */
     CachedKey read() throws IOException, InterruptedException;
 
     /**

@@ -2,7 +2,7 @@ package dev.stator.tools.client;
 
 import java.io.IOException;
 
-/** What was read is no answer that this client understands. */
+/** Thrown for a response that this client cannot parse. */
 public final class MalformedAnswerException extends IOException {
     private static final long serialVersionUID = 1L;
 

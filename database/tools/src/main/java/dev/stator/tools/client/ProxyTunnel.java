@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Opens a tunnel through a proxy (RFC 9110, CONNECT), and then gives its place to TLS. The handlers
- * behind it see the channel become active only then.
+ * Opens a tunnel through a proxy (RFC 9110, CONNECT), and then replaces itself with the TLS
+ * handler. The handlers behind it see the channel become active only then.
  */
 final class ProxyTunnel extends ChannelInboundHandlerAdapter {
     private static final int HEAD_BYTES_MAX = 16 << 10;
@@ -29,7 +29,7 @@ final class ProxyTunnel extends ChannelInboundHandlerAdapter {
     private final StringBuilder head = new StringBuilder();
 
     /**
-     * @param refused is told why there is no tunnel, before the channel is closed
+     * @param refused receives the reason why there is no tunnel, before the channel is closed
      */
     ProxyTunnel(
             Endpoint endpoint, Proxy proxy, Supplier<SslHandler> tls, Consumer<String> refused) {

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes signed requests. Owned by one thread. What requests of one second and one operation have
- * in common is made once a second: the rest is the hash of the body and the signature.
+ * Writes signed requests. Owned by one thread. The headers of each operation are built once a
+ * second, so a request costs only the hash of its body and the signature.
  */
 public final class RequestSigner {
     static final String REQUEST_LINE = "POST / HTTP/1.1\r\n";

@@ -9,15 +9,17 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * One answer as it is read from a connection: HTTP/1.1 with a Content-Length or in chunks (RFC
- * 9112). Bytes are gathered in an array that is used again for the next answer of the connection;
- * reading stops being cheap only for answers larger than any before. Owned by the connection's
- * thread.
+ * Parses a connection's HTTP/1.1 responses, one at a time, with a Content-Length or in chunks (RFC
+ * 9112). Owned by the connection's thread.
+ *
+ * <p>For each read the caller calls {@link #reserve}, copies the bytes to {@link #writeIndex}, and
+ * calls {@link #advance}. Once that returns true, the status and body are valid until {@link
+ * #clear}. The buffer is reused, so only a response larger than all before it allocates.
  */
 public final class ResponseParser {
     private static final int INITIAL_SIZE_BYTES = 4 << 10;
 
-    /** The API's answers have at most 16 MB (BatchGetItem); more is no answer of it. */
+    /** Well above the API's largest response, which has 16 MB (BatchGetItem). */
     private static final int SIZE_BYTES_MAX = 64 << 20;
 
     private static final int UNKNOWN = -1;
@@ -38,7 +40,7 @@ public final class ResponseParser {
         clear();
     }
 
-    /** Makes room for the next answer. */
+    /** Resets the parser for the next response. */
     void clear() {
         end = 0;
         bodyStart = UNKNOWN;
@@ -51,7 +53,7 @@ public final class ResponseParser {
         chunkCursor = 0;
     }
 
-    /** Where the next bytes go, with room for that many; see {@link #writeIndex}. */
+    /** Returns the buffer, with that much free space from {@link #writeIndex} on. */
     byte[] reserve(int length) throws MalformedAnswerException {
         long wanted = (long) end + length;
         if (wanted > SIZE_BYTES_MAX) {
@@ -71,9 +73,9 @@ public final class ResponseParser {
     }
 
     /**
-     * Takes in the bytes that were put into the reserved room.
+     * Parses the bytes that were copied into the reserved space.
      *
-     * @return whether the answer is complete
+     * @return whether the response is complete
      */
     boolean advance(int length) throws MalformedAnswerException {
         int from = Math.max(0, end - 3);
@@ -178,7 +180,9 @@ public final class ResponseParser {
         return number;
     }
 
-    /** Moves the chunks that are there together; {@code bodyEnd} is the end of what was moved. */
+    /**
+     * Joins the complete chunks in place, up to {@code bodyEnd}. Returns true after the last chunk.
+     */
     private boolean readChunks() throws MalformedAnswerException {
         if (bodyEnd == UNKNOWN) {
             bodyEnd = bodyStart;
@@ -230,7 +234,7 @@ public final class ResponseParser {
         return lastOfConnection;
     }
 
-    /** Whether the checksum that came with the body is the body's, or none came. */
+    /** Returns whether the body matches its checksum, or has none. */
     public boolean hasIntactBody() {
         if (sentCrc == UNKNOWN) {
             return true;
@@ -268,9 +272,7 @@ public final class ResponseParser {
         return new String(bytes, bodyStart, bodyEnd - bodyStart, UTF_8);
     }
 
-    /**
-     * The name of the error that the body tells, without its name space; empty if it tells none.
-     */
+    /** Returns the error type in the body, without its namespace; empty if there is none. */
     public Optional<String> errorType() {
         return Optional.of(ErrorAnswer.of(body()).type()).filter(type -> !type.isEmpty());
     }

@@ -16,8 +16,8 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 
 /**
- * How sockets are read and written: as Stator's server does it, so that a floor that it is compared
- * with has no other means.
+ * Netty's socket transports. They are those of Stator's server, so that a baseline has no advantage
+ * over it.
  */
 public enum SocketTransport {
     IO_URING(IoUringSocketChannel.class, IoUringServerSocketChannel.class),
@@ -41,7 +41,7 @@ public enum SocketTransport {
         return Epoll.isAvailable() ? EPOLL : NIO;
     }
 
-    /** Of a client. */
+    /** Returns the channel class for clients. */
     public Class<? extends Channel> channel() {
         return channel;
     }

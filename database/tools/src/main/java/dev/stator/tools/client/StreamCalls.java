@@ -8,8 +8,8 @@ import java.util.Map;
 /**
  * The operations of DynamoDB Streams, for one stream. The caller decides what is retried.
  *
- * @param <F> says that one call has failed
- * @param <E> ends the reading
+ * @param <F> the exception of one failed call
+ * @param <E> the exception that ends the reading
  */
 public record StreamCalls<F extends Exception, E extends Exception>(
         Caller<F, E> caller, String streamArn) {
@@ -28,7 +28,7 @@ public record StreamCalls<F extends Exception, E extends Exception>(
 
     /** The stream with all its shards. */
     public record Description(String status, List<Shard> shards) {
-        /** Returns whether shards may be listed that are not listed yet. */
+        /** Returns whether new shards may still appear. */
         public boolean mayGrow() {
             return List.of("ENABLING", "ENABLED", "DISABLING").contains(status);
         }
@@ -58,7 +58,8 @@ public record StreamCalls<F extends Exception, E extends Exception>(
                                 shard.member("ParentShardId").text(),
                                 shard.at("/SequenceNumberRange/EndingSequenceNumber").isPresent()));
             }
-            // The first page tells the status: a later one may be newer than the shards before it.
+            // The status is taken from the first page: that of a later page may be newer than the
+            // shards before it.
             status = last.isEmpty() ? page.member("StreamStatus").text() : status;
             last = page.member("LastEvaluatedShardId").text();
         } while (!last.isEmpty());

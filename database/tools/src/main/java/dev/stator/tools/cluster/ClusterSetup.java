@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  *
  * @param program the command that {@code node --config FILE --name NAME} is added to
  * @param directory of the nodes' data and logs; there must be none of an earlier run
- * @param spareNames of the nodes that may join besides the founders
+ * @param spareNames of the nodes that may join besides the initial nodes
  * @param settings further lines of each configuration
  * @param javaOptions further options of each node's virtual machine
  */

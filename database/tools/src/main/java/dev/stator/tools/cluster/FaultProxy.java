@@ -14,12 +14,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Carries what nodes of this machine send to each other, and can stop doing so, in each direction
- * by itself. Then nothing is refused and no connection ends: the other side is silent, and what is
- * under way arrives late.
+ * A TCP proxy between the nodes on this machine, which can delay or cut each direction of a link. A
+ * cut refuses nothing and closes no connection: the other side seems unresponsive, and the bytes in
+ * flight arrive after the cut.
  *
  * <p>Node {@code i} listens at 127.0.9.(i+1); node {@code j} reaches it at 127.0.(10+j).(i+1), at
- * the same port. At 127.0.0.1 a connection of anybody could take the port while a node is away.
+ * the same port. At 127.0.0.1 any outgoing connection could take the port while a node is down.
  */
 public final class FaultProxy implements AutoCloseable {
     private static final String NODES = "127.0.9.";
@@ -27,10 +27,12 @@ public final class FaultProxy implements AutoCloseable {
     private static final int CONNECTIONS_WAITING_MAX = 64;
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /** Of one direction of a connection. With more on their way, the sender waits. */
+    /**
+     * Bounds the chunks in flight in one direction of a connection. Beyond it the sender blocks.
+     */
     private static final int CHUNKS_DELAYED_MAX = 1_024;
 
-    /** How often a port that is free for a node may be taken at another address. */
+    /** Bounds the attempts to find a port that is free at all addresses of a node. */
     private static final int ATTEMPTS_MAX = 20;
 
     private final int nodes;
@@ -40,7 +42,7 @@ public final class FaultProxy implements AutoCloseable {
     private boolean closed;
     private volatile long delayNanos;
 
-    /** Bytes on their way; none for the end of a connection. */
+    /** Bytes in flight. An empty chunk marks the end of the connection. */
     private record Chunk(ByteBuffer bytes, long dueNanos) {}
 
     FaultProxy(int nodes) throws IOException {
@@ -73,7 +75,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Returns a free port of the node, and carries what other nodes send to it. */
+    /** Returns a free port of the node, and forwards what other nodes send to it. */
     int newPort(int node) throws IOException {
         for (int attempt = 1; ; attempt++) {
             int port = freePort(node);
@@ -113,7 +115,7 @@ public final class FaultProxy implements AutoCloseable {
                 Socket inbound = listener.accept();
                 Thread.startVirtualThread(() -> connect(inbound, from, to, port));
             } catch (IOException e) {
-                return; // It was closed.
+                return; // The listener was closed.
             }
         }
     }
@@ -130,7 +132,8 @@ public final class FaultProxy implements AutoCloseable {
             inbound.setTcpNoDelay(true);
             outbound.setTcpNoDelay(true);
         } catch (IOException e) {
-            end(inbound, outbound); // Nobody listens there: the sender finds its connection closed.
+            // The node is not listening, so the sender sees its connection closed.
+            end(inbound, outbound);
             return;
         }
         forward(inbound, outbound, from, to);
@@ -181,7 +184,7 @@ public final class FaultProxy implements AutoCloseable {
                 target.getOutputStream().write(chunk.bytes().array());
             } while (chunk.bytes().hasRemaining());
         } catch (IOException | InterruptedException e) {
-            // The target has ended the connection, which the caller tells the source.
+            // The target has closed the connection. The caller closes the source.
         }
     }
 
@@ -225,7 +228,7 @@ public final class FaultProxy implements AutoCloseable {
         delayNanos = TimeUnit.MILLISECONDS.toNanos(millis) / 2;
     }
 
-    /** Lets nothing through any more from one node to another. */
+    /** Blocks all traffic from one node to another. */
     public synchronized void cut(int from, int to) {
         cut[from][to] = true;
     }
@@ -238,7 +241,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Lets everything through again. */
+    /** Ends all cuts. */
     synchronized void reconnectAll() {
         for (boolean[] links : cut) {
             Arrays.fill(links, false);

@@ -8,21 +8,24 @@ import java.util.concurrent.TimeUnit;
 
 /** A cluster of processes on this machine, with the network between them. */
 public final class LocalCluster implements AutoCloseable {
-    /** For a start on a machine under strain, and for the recovery after it. */
+    /** Long enough for a start on an overloaded machine, and the recovery after it. */
     private static final long RECOVERY_SECONDS_MAX = 180;
 
     private static final long PAUSE_MILLIS = 100;
 
-    /** One look at the cluster. */
+    /** One check of the cluster's state. */
     public interface Probe {
-        /** Returns what is not right yet; an IOException says that too. */
+        /**
+         * Returns what is still wrong; empty if the check passes. An IOException counts as a
+         * problem too.
+         */
         Optional<String> problem() throws ViolationException, IOException, InterruptedException;
     }
 
     private final FaultProxy network;
     private final NodeProcesses nodes;
 
-    /** Prepares the founders; none has power yet. */
+    /** Prepares the initial nodes without starting them. */
     public LocalCluster(ClusterSetup setup) throws IOException {
         network = new FaultProxy(setup.names().size());
         try {
@@ -43,7 +46,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Cuts the power of these nodes at one moment.
+     * Cuts the power of these nodes simultaneously.
      *
      * @param silently whether the other nodes' connections to them stay open, as they do when a
      *     whole machine has no power
@@ -64,9 +67,10 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Looks until there is no flaw. Where one stays, or a node fails meanwhile, that is a finding.
+     * Polls until the probe finds no problem. A timeout, or a node's exit meanwhile, is a
+     * violation.
      *
-     * @param otherwise begins the finding
+     * @param otherwise the start of the violation's message
      */
     public void await(String otherwise, Probe probe)
             throws ViolationException, IOException, InterruptedException {

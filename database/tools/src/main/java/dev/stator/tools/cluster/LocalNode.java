@@ -9,13 +9,16 @@ import dev.stator.tools.client.Endpoint;
  * A member of the cluster. A node that joins takes the number, name and addresses of one that has
  * left.
  *
- * @param number its place in the {@link FaultProxy}
+ * @param number its index in the {@link FaultProxy}
  */
 public record LocalNode(int number, NodeSpec spec, Endpoint endpoint) {
     /** The key of the operator, and of the account that owns the tables. */
     public static final String USUAL_KEY = "any";
 
-    /** Longer than a node looks for a leader, after which it says that nothing was done. */
+    /**
+     * Longer than a node searches for a leader, after which it answers that the request had no
+     * effect.
+     */
     public static final int TIMEOUT_SECONDS = 7;
 
     public BlockingClient connect(ClientLoop loop) {

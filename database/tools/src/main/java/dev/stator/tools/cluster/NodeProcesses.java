@@ -21,11 +21,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The members of the cluster and their processes. These lose with their end what they have not
- * synced ({@code -Dstator.unsynced=lost}), so SIGKILL cuts their power.
+ * The members of the cluster and their processes. A process loses its unsynced writes when it ends
+ * ({@code -Dstator.unsynced=lost}), so SIGKILL simulates a power cut.
  */
 public final class NodeProcesses implements AutoCloseable {
-    /** Taken by every Java program, whatever script starts it. */
+    /** Every JVM reads this variable, whatever script starts it. */
     private static final String JAVA_OPTIONS = "JDK_JAVA_OPTIONS";
 
     private static final int EXIT_SECONDS_MAX = 60;
@@ -42,14 +42,14 @@ public final class NodeProcesses implements AutoCloseable {
     private final Set<LocalNode> paused = new HashSet<>();
     private boolean closed;
 
-    /** Prepares the founders; none has power yet. */
+    /** Prepares the initial nodes without starting them. */
     NodeProcesses(ClusterSetup setup, FaultProxy network) throws IOException {
         this.setup = setup;
         Files.createDirectories(setup.directory());
         files = new NodeFiles(setup, network);
         boolean hasRegions = !setup.initialNodes().getFirst().region().isEmpty();
         for (int number = 0; number < setup.names().size(); number++) {
-            // Other regions call the port for clients.
+            // Other regions call the client port, so it goes through the proxy too.
             int port = hasRegions ? network.newPort(number) : FaultProxy.freePort(number);
             String http = FaultProxy.address(number) + ":" + port;
             endpoints.add(new Endpoint(setup.names().get(number), URI.create("http://" + http)));
@@ -122,8 +122,8 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     /**
-     * Lets all members run: those without power start, those that stand still go on, and slow disks
-     * become fast.
+     * Starts the members that are powered off, resumes those that are paused, and ends disk
+     * slowdowns.
      */
     synchronized void clearFaults() throws IOException, InterruptedException {
         for (LocalNode node : members()) {
@@ -160,7 +160,7 @@ public final class NodeProcesses implements AutoCloseable {
         processes.put(node, builder.start());
     }
 
-    /** Cuts the power of these nodes at one moment. */
+    /** Cuts the power of these nodes simultaneously. */
     synchronized void powerOff(Collection<LocalNode> nodes) throws InterruptedException {
         List<Process> ending =
                 nodes.stream().map(processes::remove).filter(Objects::nonNull).toList();
@@ -173,20 +173,22 @@ public final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** Lets a node stand still; its connections stay open. */
+    /** Pauses a node with SIGSTOP; its connections stay open. */
     public synchronized void pause(LocalNode node) throws IOException, InterruptedException {
         signal(node, "-STOP");
         paused.add(node);
     }
 
-    /** Lets each sync of a node's WAL and of its other own files wait. RocksDB is not slowed. */
+    /** Delays each sync of a node's WAL and of its other own files. RocksDB is not slowed. */
     public void slowDown(LocalNode node, long syncMillis) throws IOException {
         Path control = files.slowDisk(node);
         Path temporary = Files.writeString(control.resolveSibling("slow.new"), syncMillis + "\n");
         Files.move(temporary, control, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns how many syncs of a node have waited since {@link #slowDown}, as the node tells. */
+    /**
+     * Returns how many syncs of a node have waited since {@link #slowDown}, as the node reports it.
+     */
     public int slowSyncs(LocalNode node) throws IOException {
         return Files.readAllLines(files.slowDisk(node)).size() - 1;
     }
@@ -198,7 +200,7 @@ public final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** Fails if a node has ended that nobody has ended. */
+    /** Fails if a node has exited by itself. */
     public synchronized void checkRunning() throws ViolationException, IOException {
         for (Map.Entry<LocalNode, Process> running : processes.entrySet()) {
             if (!running.getValue().isAlive()) {

@@ -3,7 +3,7 @@ package dev.stator.tools.cluster;
 import java.util.List;
 
 /**
- * Where a node stands and what it does.
+ * A node's name, location and roles.
  *
  * @param rack empty for none
  * @param roles empty for the default roles

@@ -1,6 +1,6 @@
 package dev.stator.tools.cluster;
 
-/** The cluster did what it must not. */
+/** Thrown when a test finds that the cluster has violated a guarantee. */
 public final class ViolationException extends Exception {
     private static final long serialVersionUID = 1L;
 

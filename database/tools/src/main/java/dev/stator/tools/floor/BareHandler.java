@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.zip.CRC32;
 
 /**
- * Answers of the bare server on one connection: the headers and bodies that a real one sends. They
- * are put together as bytes, for a floor must not pay for objects that a server can do without.
+ * Answers one connection of the {@link BareServer} with the headers and bodies of a real server. It
+ * assembles them as bytes, since a baseline must not allocate objects that a server can avoid.
  */
 final class BareHandler extends ChannelInboundHandlerAdapter {
     private static final String KEY = "user000000000000";
@@ -33,7 +33,7 @@ final class BareHandler extends ChannelInboundHandlerAdapter {
     private static final byte[] ACTIVE =
             "{\"Table\":{\"TableStatus\":\"ACTIVE\"}}".getBytes(US_ASCII);
 
-    /** What all heads begin with. */
+    /** The status line and the headers that all responses share. */
     private static final byte[] HEAD =
             """
             HTTP/1.1 200 OK\r
@@ -43,7 +43,7 @@ final class BareHandler extends ChannelInboundHandlerAdapter {
             """
                     .getBytes(US_ASCII);
 
-    /** Before a body, for the whole head. */
+    /** The space that is reserved in front of a body for the headers. */
     private static final int HEAD_BYTES_MAX = 512;
 
     private final byte[] item;
@@ -87,7 +87,9 @@ final class BareHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The load has one request under way on a connection, so nothing is answered out of order. */
+    /**
+     * The benchmark has one request in flight on a connection, so nothing is answered out of order.
+     */
     private BareLog.WriteCallback answerOnceDurable(ChannelHandlerContext context) {
         return new BareLog.WriteCallback() {
             @Override

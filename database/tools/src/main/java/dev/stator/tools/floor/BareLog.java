@@ -15,12 +15,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
 /**
- * The floor of replicated writes: a log in three copies, each a file with a thread that appends
- * whatever has come meanwhile and syncs once for all of it. A write is durable when two copies have
- * it. There is no leader, no election, no group, nothing is applied, and nothing could be recovered
- * from more than a checksum for each record; but records, checksums, syncs and copies are those of
- * a log. Each file has its full length from the start, is written from the front again when it is
- * full, and gone at the end.
+ * The baseline for replicated writes: a log in three copies, with only records, checksums and
+ * syncs. It has no leader, election or state machine, and no recovery.
+ *
+ * <p>Each copy is a file with a thread that appends all queued writes and syncs once for them. A
+ * write is durable when two copies have synced it. Each file is preallocated, wraps around when it
+ * is full, and is deleted on close.
  */
 public final class BareLog implements AutoCloseable {
     private static final int COPIES = 3;
@@ -28,7 +28,7 @@ public final class BareLog implements AutoCloseable {
 
     private final List<Copy> copies = new ArrayList<>();
 
-    /** Told how a write ended, by the thread of a copy. */
+    /** Receives the outcome of a write, on the thread of a copy. */
     public interface WriteCallback {
         /** Two copies have it. */
         void durable();
@@ -43,7 +43,7 @@ public final class BareLog implements AutoCloseable {
     /**
      * Starts three new files and their threads.
      *
-     * @param directory exists; on the disk that is meant
+     * @param directory an existing directory on the disk to measure
      */
     public BareLog(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -91,7 +91,7 @@ public final class BareLog implements AutoCloseable {
         private static final int HEADER_BYTES = Integer.BYTES + Integer.BYTES;
         private static final int BUFFER_BYTES = 1 << 20;
 
-        /** Of a length that never changes: else syncs would write the file's metadata too. */
+        /** The length is fixed, since otherwise each sync would also write the file's metadata. */
         private static final int FILE_BYTES = 32 << 20;
 
         private final FileChannel file;

@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The floor of any server on Netty: it reads HTTP requests on one event loop, looks for the key in
- * the body, and answers with the bytes that an item of the load has, without parsing, checking,
- * storing or looking up anything. What a real server reaches per second of processor time, and how
- * long its slowest requests take, are compared with this one's. With a {@link BareLog} it answers a
- * write once the body is durable there: the floor of a server that replicates.
+ * The baseline for a server on Netty, with which a real server's processor time and tail latency
+ * are compared.
+ *
+ * <p>It reads HTTP requests on one event loop, finds the key in the body, and answers with the
+ * bytes of a benchmark item. It parses, checks and stores nothing. With a {@link BareLog} it
+ * answers a write once the body is durable there, as the baseline for a replicating server.
  */
 public final class BareServer implements AutoCloseable {
     /** What makes writes durable. */

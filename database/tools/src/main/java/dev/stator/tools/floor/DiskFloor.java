@@ -9,12 +9,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/** How often a second a disk makes an append durable: the floor of any log. */
+/** Measures a disk's synced appends per second, which bound those of any log. */
 public final class DiskFloor {
     private static final long MICROS_MAX = TimeUnit.MINUTES.toMicros(1);
     private static final int DIGITS = 3;
 
-    /** As a log writes: to a file whose length does not change. */
+    /** The file is preallocated, as that of a log is. */
     private static final int FILE_SIZE_BYTES = 64 << 20;
 
     private DiskFloor() {}
@@ -26,7 +26,7 @@ public final class DiskFloor {
         }
     }
 
-    /** Appends to a file of its own in that directory, again and again, each time with a sync. */
+    /** Appends to a temporary file in that directory for that time, and syncs after each append. */
     public static Result measure(Path directory, int appendSizeBytes, int seconds)
             throws IOException {
         if (!Files.isDirectory(directory)) {

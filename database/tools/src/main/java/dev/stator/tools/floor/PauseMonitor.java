@@ -4,12 +4,14 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * A thread that does nothing but look at the clock, and so sees when its processor is taken away:
- * by other threads, or by whoever runs a virtual machine and bounds its processor time, that of its
- * disk included. No program on that machine answers faster than this meanwhile.
+ * A thread that spins on the clock to measure when it loses its processor: to other threads, or to
+ * a hypervisor that caps the machine's processor time, including that of its disk. No program on
+ * the machine can answer during such a pause.
  */
 public final class PauseMonitor implements AutoCloseable {
-    /** What is shorter is the system's own business: interrupts, other threads' short turns. */
+    /**
+     * Shorter pauses are normal: they come from interrupts and other threads' short time slices.
+     */
     private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long MICROS_MAX = TimeUnit.MINUTES.toMicros(1);
@@ -21,7 +23,6 @@ public final class PauseMonitor implements AutoCloseable {
 
     private PauseMonitor() {}
 
-    /** Begins to watch. */
     public static PauseMonitor start() {
         PauseMonitor monitor = new PauseMonitor();
         monitor.thread.setDaemon(true);
@@ -41,9 +42,7 @@ public final class PauseMonitor implements AutoCloseable {
         }
     }
 
-    /**
-     * Ends the watch, and returns how long the processor stood still each time, in microseconds.
-     */
+    /** Stops the thread, and returns the lengths of the pauses in microseconds. */
     public Histogram end() throws InterruptedException {
         close();
         thread.join();

@@ -1,4 +1,4 @@
-/** What the machine itself can do: the bounds that figures are compared with. */
+/** Baselines that measure the machine itself, for comparison with Stator's results. */
 @NullMarked
 package dev.stator.tools.floor;
 

@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** Changes of the shape of a request: of members, types, values, lengths and depth. */
+/** Mutates the JSON of a request: its members, types, values, lengths and depth. */
 final class BodyMutation {
     private static final List<String> TYPES =
             List.of("S", "N", "B", "BOOL", "NULL", "M", "L", "SS", "NS", "BS", "X", "");
@@ -39,7 +39,7 @@ final class BodyMutation {
                     "{\"S\":null}",
                     "{\"\":\"\"}");
 
-    /** Deeper than any value may be, and than a parser should follow. */
+    /** Nesting depths around the API's limit, and far beyond what a parser should follow. */
     private static final List<Integer> DEPTHS = List.of(1, 15, 31, 32, 33, 100, 1_000, 20_000);
 
     private final RandomChoice choice;
@@ -55,7 +55,7 @@ final class BodyMutation {
         this.donors = donors;
     }
 
-    /** Leaves out members that need not be there, each with an even chance. */
+    /** Drops each optional member with a probability of one half. */
     Json subset(Json body, List<String> required) {
         if (!(body instanceof Obj(List<Member> members))) {
             return body;

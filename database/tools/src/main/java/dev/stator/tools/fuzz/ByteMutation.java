@@ -7,9 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import java.util.List;
 
-/** Changes of the bytes of a body: of its end, its encoding, and of what stands around it. */
+/** Mutates the bytes of a body: it truncates, re-encodes, flips or inserts them. */
 final class ByteMutation {
-    /** What is no UTF-8, or is no JSON, or ends it. */
+    /** Fragments that are invalid UTF-8, are invalid JSON, or end a JSON value. */
     private static final List<String> PARTS =
             List.of(
                     "\u00c0\u00af",

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Makes the cases of a seed for the tables of one worker. Owned by one thread. */
+/** Generates the cases of a seed for the tables of one worker. Owned by one thread. */
 final class CaseGenerator {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-    /** How often a case of an operation on items is preferred to one of any operation. */
+    /**
+     * One case in this many is drawn from the operations on items; the others from all operations.
+     */
     private static final int ITEMS_SHARE = 2;
 
     private final long seed;
@@ -74,7 +76,7 @@ final class CaseGenerator {
         return bytes;
     }
 
-    /** Any request, whole and right. */
+    /** Returns a signed request without mutations. */
     byte[] plain(String operation, String body) {
         return signed(operation, body.getBytes(UTF_8));
     }

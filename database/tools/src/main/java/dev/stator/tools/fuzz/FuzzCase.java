@@ -3,9 +3,9 @@ package dev.stator.tools.fuzz;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
- * One request, byte by byte.
+ * One generated request as raw bytes.
  *
- * @param number it is made of the seed and of this alone
+ * @param number determines the case, together with the seed
  * @param operation of the request that it was made from
  * @param framed whether it is clear where it ends, so that another one may follow on the connection
  * @param inflates false where the body is not what its Content-Encoding says, to which the service
@@ -15,7 +15,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 record FuzzCase(long number, String operation, byte[] request, boolean framed, boolean inflates) {
     private static final int SHOWN_BYTES_MAX = 4_000;
 
-    /** Operations that change items. */
+    /** Returns whether the operation can change items. */
     boolean writes() {
         return switch (operation) {
             case "PutItem",
@@ -31,7 +31,7 @@ record FuzzCase(long number, String operation, byte[] request, boolean framed, b
         };
     }
 
-    /** Its bytes, those that are not ASCII escaped, cut where it is too long to be read. */
+    /** Returns the request as text, with unprintable bytes escaped, and truncated if it is long. */
     String printable() {
         StringBuilder text = new StringBuilder();
         for (char c : new String(request, ISO_8859_1).toCharArray()) {

@@ -23,7 +23,7 @@ final class FuzzConnection implements AutoCloseable {
 
     private static final int LINE_LENGTH_MAX = 64 * 1024;
 
-    /** The answer to this method tells the length of a body that it does not have. */
+    /** The response to this method has a Content-Length but no body. */
     private static final byte[] HEAD = "HEAD ".getBytes(UTF_8);
 
     private final Socket socket;
@@ -49,18 +49,18 @@ final class FuzzConnection implements AutoCloseable {
         }
     }
 
-    /** The server was silent for too long. */
+    /** The server did not answer in time. */
     static final class HangException extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** The answer to a request, after which the connection can be used again. */
+    /** Sends a request and reads its response. The connection stays usable. */
     HttpReply exchange(byte[] request) throws IOException {
         socket.getOutputStream().write(request);
         return read(request);
     }
 
-    /** The first answer to something after which nothing more is sent; empty if there is none. */
+    /** Sends bytes, closes the output, and returns the first response; empty if there is none. */
     Optional<HttpReply> exchangeLast(byte[] bytes) throws IOException {
         try {
             socket.getOutputStream().write(bytes);

@@ -1,10 +1,10 @@
 package dev.stator.tools.fuzz;
 
 /**
- * What a server must not do.
+ * A server's misbehaviour in one case.
  *
- * @param problem it did
- * @param request the request that made it
+ * @param problem what the server did
+ * @param request the printable form of the request
  */
 public record FuzzFinding(long seed, long caseNumber, String problem, String request) {
     @Override

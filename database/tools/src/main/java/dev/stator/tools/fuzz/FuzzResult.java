@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What came of the cases.
+ * The result of a fuzzing run.
  *
  * @param byStatus how many ended with each HTTP status; 0 is for those that were hung up on
  * @param compared how often the items were compared after a refusal

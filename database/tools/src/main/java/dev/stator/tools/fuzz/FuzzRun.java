@@ -14,9 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends all cases of a plan by some workers at a time. */
+/** Sends all cases of a plan, with several workers in parallel. */
 public final class FuzzRun {
-    /** With as many a run ends: what is wrong is known. */
+    /** A run stops after this many findings. */
     private static final int FINDINGS_MAX = 20;
 
     private final FuzzPlan plan;
@@ -25,7 +25,7 @@ public final class FuzzRun {
     private final Set<String> deleted = ConcurrentHashMap.newKeySet();
     private final AtomicLong done = new AtomicLong();
 
-    /** Told of every thousandth case, by any thread. */
+    /** Is called after every thousandth case, on any thread. */
     @FunctionalInterface
     public interface CaseListener {
         void done(long cases);

@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The tables of one worker: one whose items are watched, one that may be changed and deleted, and
+ * The tables of one worker: one whose items are checked, one that may be changed and deleted, and
  * those that mutated requests happened to create. Owned by one thread.
  */
 final class FuzzTables {
-    /** Tables that wait for their deletion; while there are as many, none is created. */
+    /**
+     * Bounds the created tables that await deletion. At the bound, CreateTable cases are skipped.
+     */
     static final int CREATED_MAX = 3;
 
-    /** In the answer to a request about a table that is not there. */
     static final String NOT_FOUND = "ResourceNotFoundException";
 
     private static final int ITEMS_MAX = 12;
@@ -44,20 +45,23 @@ final class FuzzTables {
     }
 
     /**
-     * What the tables of a worker are called.
+     * The names of a worker's tables.
      *
-     * @param items whose items are watched
+     * @param items whose items are checked
      * @param control which may be changed and deleted
      */
     record Names(String items, String control) {
-        /** No change of one or two characters makes the name of another worker's table. */
+        /**
+         * Returns a worker's names. No mutation of one or two characters turns them into another
+         * worker's.
+         */
         static Names of(int worker) {
             String name = "fuzz-" + String.valueOf(worker).repeat(4);
             return new Names(name, name + "-control");
         }
     }
 
-    /** Sends a request as it should be. */
+    /** Sends a request without mutations. */
     interface Api {
         HttpReply call(String operation, String body) throws IOException;
     }
@@ -66,7 +70,7 @@ final class FuzzTables {
         return "{\"TableName\":\"" + table + "\"}";
     }
 
-    /** Makes what is missing, and waits until it can be used. */
+    /** Creates the missing tables, and writes the initial items. */
     void prepare() throws IOException, InterruptedException {
         create(names.control());
         createAndWait(names.items());
@@ -89,7 +93,10 @@ final class FuzzTables {
                 .formatted(table);
     }
 
-    /** Where a mutated request is deleting it, it is made once it is gone. */
+    /**
+     * Waits until a table is ACTIVE. If a mutated request is deleting it, it is created again once
+     * it is gone.
+     */
     private void createAndWait(String table) throws IOException, InterruptedException {
         String answer = "";
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
@@ -116,7 +123,7 @@ final class FuzzTables {
         }
     }
 
-    /** All items, as a strongly consistent read tells them. */
+    /** Returns the response of a strongly consistent Scan. */
     String items() throws IOException {
         HttpReply reply =
                 api.call(
@@ -125,7 +132,10 @@ final class FuzzTables {
         return reply.status() == 200 ? reply.text() : "no items: " + reply.text();
     }
 
-    /** The items to watch from now on; the table is put in order where there are too many. */
+    /**
+     * Returns the items for later comparisons. The table is reset first if it is gone or has grown
+     * too large.
+     */
     String baselineItems() throws IOException, InterruptedException {
         String items = items();
         boolean gone = !items.startsWith("{");
@@ -167,7 +177,7 @@ final class FuzzTables {
         return names.items();
     }
 
-    /** The table that is being deleted, if that is what the answer says. */
+    /** Returns the table that a response reports as DELETING. */
     static Optional<String> deletedBy(HttpReply reply) {
         Json table = Json.parse(reply.text()).member("TableDescription");
         return table.member("TableStatus") instanceof Text(String status)
@@ -177,7 +187,7 @@ final class FuzzTables {
                 : Optional.empty();
     }
 
-    /** A mutated request created a table. */
+    /** Records a table that a mutated request has created. */
     void noteCreated(HttpReply reply) {
         if (Json.parse(reply.text()).member("TableDescription").member("TableName")
                 instanceof Text(String table)) {
@@ -190,7 +200,8 @@ final class FuzzTables {
     }
 
     /**
-     * Goes on with what cannot be done at once: deletes what was created, restores what was not.
+     * Takes one step of cleanup: deletes a table that a case created, or recreates the control
+     * table.
      */
     void cleanUp() throws IOException {
         String first = created.poll();

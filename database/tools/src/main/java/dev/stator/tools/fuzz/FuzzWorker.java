@@ -26,7 +26,7 @@ final class FuzzWorker implements AutoCloseable {
     private long compared;
     private @Nullable FuzzConnection connection;
 
-    /** The items as they must still be; null where a request has changed them. */
+    /** The expected items; null after an accepted write may have changed them. */
     private @Nullable String items;
 
     /**
@@ -62,7 +62,7 @@ final class FuzzWorker implements AutoCloseable {
         return exchange(generator.plain(operation, body));
     }
 
-    /** On the connection that is open, or on a new one where that one was closed meanwhile. */
+    /** Sends a request on the open connection, or on a new one if that was closed. */
     private HttpReply exchange(byte[] request) throws IOException {
         FuzzConnection present = connection;
         if (present != null) {
@@ -105,7 +105,7 @@ final class FuzzWorker implements AutoCloseable {
         }
         if (fuzzed.writes() && items == null) {
             if (deleted.remove(tables.itemsTable())) {
-                tables.prepare(); // What is being deleted may be read for a while yet.
+                tables.prepare(); // A table that is being deleted may still be readable.
             }
             items = tables.baselineItems();
         }
@@ -141,7 +141,7 @@ final class FuzzWorker implements AutoCloseable {
     private Optional<HttpReply> send(FuzzCase fuzzed) throws IOException {
         Optional<HttpReply> reply = sendOnce(fuzzed);
         boolean failed = reply.filter(answer -> answer.status() >= 500).isPresent();
-        // A server may be busy for a moment, and say so; a mistake of its own it makes again.
+        // A server error may be due to a brief overload. A bug recurs on the retry.
         return failed && fuzzed.inflates() ? sendOnce(fuzzed) : reply;
     }
 
@@ -171,7 +171,7 @@ final class FuzzWorker implements AutoCloseable {
         }
         String type = reply.headers().getOrDefault("content-type", "");
         boolean plain = !reply.headers().containsKey("content-encoding");
-        // Operations that have nothing to say answer with nothing.
+        // Some operations have an empty response.
         boolean isEmpty = status == 200 && reply.body().length == 0;
         if (type.contains("json") && plain && !isEmpty && !isJson(reply.text())) {
             report(fuzzed, "the answer is not JSON: " + reply.text());
@@ -193,7 +193,7 @@ final class FuzzWorker implements AutoCloseable {
         if (now.contains(FuzzTables.NOT_FOUND)) {
             Thread.sleep(
                     DELETION_WAIT_MILLIS); // The worker that deleted it may not have its answer
-                                           // yet.
+            // yet.
             if (deleted.remove(tables.itemsTable())) {
                 items = tables.baselineItems();
                 return;

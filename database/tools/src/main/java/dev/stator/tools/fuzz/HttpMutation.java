@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Changes of what stands around a body: request line, headers, signature, framing, encoding. */
+/** Mutates the HTTP around a body: request line, headers, signature, framing and encoding. */
 final class HttpMutation {
     private static final List<String> REQUEST_LINES =
             List.of(
@@ -29,7 +29,7 @@ final class HttpMutation {
                     "POST",
                     "");
 
-    /** Headers that leave the end of the request where it is. */
+    /** Headers that keep the request's framing intact. */
     private static final List<String> FRAMED =
             List.of(
                     "Content-Type: text/plain",
@@ -51,7 +51,7 @@ final class HttpMutation {
                     "Authorization: Basic Og==",
                     "Host: \u00ff");
 
-    /** Headers after which it is not clear any more. */
+    /** Headers that make the end of the request ambiguous. */
     private static final List<String> UNFRAMED =
             List.of(
                     "Content-Length: 7",
@@ -73,7 +73,7 @@ final class HttpMutation {
     private final BiFunction<String, byte[], byte[]> sign;
 
     /**
-     * @param sign makes a whole request of a target and a body
+     * @param sign builds a signed request from a target and a body
      */
     HttpMutation(RandomChoice choice, BiFunction<String, byte[], byte[]> sign) {
         this.choice = choice;
@@ -143,7 +143,7 @@ final class HttpMutation {
                         + line.substring(at);
     }
 
-    /** The body compressed, or said to be. */
+    /** Returns a request with a Content-Encoding, whose body may or may not be compressed. */
     private byte[] encoded(String target, byte[] body, boolean compresses) {
         boolean gzip = choice.oneIn(2);
         byte[] sent = compresses ? compressed(body, gzip) : body;

@@ -3,7 +3,7 @@ package dev.stator.tools.fuzz;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Choices that a seed makes. */
+/** Seeded random choices. */
 record RandomChoice(RandomGenerator random) {
     int below(int bound) {
         return random.nextInt(bound);

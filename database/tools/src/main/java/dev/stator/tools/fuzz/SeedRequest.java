@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request to begin with, for any tables.
+ * A valid request from which mutations start, with placeholders for its tables.
  *
  * @param target with the name of the API, such as DynamoDB_20120810.GetItem
  * @param required the members that must be there
@@ -15,7 +15,7 @@ import java.util.List;
 public record SeedRequest(String target, List<String> required, String body) {
     private static final String RESOURCE = "requests.txt";
 
-    /** All of them; every operation of the service models has one. */
+    /** Returns all seed requests. Every operation of the service models has one. */
     public static List<SeedRequest> all() {
         List<SeedRequest> all = new ArrayList<>();
         for (String line : text().split("\n", -1)) {

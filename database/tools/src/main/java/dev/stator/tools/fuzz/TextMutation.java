@@ -3,9 +3,9 @@ package dev.stator.tools.fuzz;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes of strings: of lengths, characters, numbers, and of the words of expressions. */
+/** Mutates strings: their lengths, characters, numbers, and the tokens of expressions. */
 final class TextMutation {
-    /** Around the bounds of names, keys, expressions and attribute names. */
+    /** Lengths around the API's limits for names, keys, expressions and attribute names. */
     private static final List<Integer> LENGTHS =
             List.of(1, 2, 3, 255, 256, 1024, 1025, 2048, 2049, 4096, 4097, 65_535, 65_536, 410_000);
 

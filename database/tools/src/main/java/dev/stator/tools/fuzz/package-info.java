@@ -1,6 +1,6 @@
 /**
- * Requests that nobody should send: valid ones of every operation, mutated from a seed, and what a
- * server must hold to in spite of them.
+ * {@code stator fuzz}: sends seeded mutations of valid requests of every operation, and checks the
+ * server's responses.
  */
 @NullMarked
 package dev.stator.tools.fuzz;

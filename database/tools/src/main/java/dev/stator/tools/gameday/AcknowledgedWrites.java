@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The clients' writes of a whole day. Each writes an item of its own, which has its number. A write
- * is lost once a consistent read that began after its acknowledgement has not found it.
- * Thread-safe.
+ * The clients' writes in all scenarios of a game day. Each writes an item of its own, which has its
+ * number. A write is lost once a consistent read that began after its acknowledgement has not found
+ * it. Thread-safe.
  */
 final class AcknowledgedWrites {
     private static final int EXAMPLES_MAX = 10;
@@ -50,7 +50,10 @@ final class AcknowledgedWrites {
                 .toList();
     }
 
-    /** Takes all that the table holds while nobody writes. */
+    /**
+     * Marks the acknowledged writes that the table lacks as lost. No client may write while the
+     * table is read.
+     */
     synchronized WriteCounts compare(BitSet stored) {
         acknowledged.stream().filter(number -> !stored.get(number)).forEach(lost::set);
         return new WriteCounts(acknowledged.cardinality(), lost.cardinality());

@@ -33,7 +33,7 @@ final class ArchiveOutage implements Fault {
     @Override
     public String begin() throws IOException {
         Files.move(testbed.archive(), moved);
-        // Nobody can create the directory anew while a file has its name.
+        // No node can recreate the directory while a file has its name.
         Files.createFile(testbed.archive());
         return "the directory of the archive is moved away";
     }

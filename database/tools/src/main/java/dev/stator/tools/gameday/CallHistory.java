@@ -18,7 +18,7 @@ record CallHistory(List<ClientCall> all) {
         return all.stream().filter(which).count();
     }
 
-    /** Returns the time in which at least one call was under way that failed or was slow. */
+    /** Returns the time in which at least one failed or slow call was in flight. */
     long disruptionMillis() {
         long sum = 0;
         long countedUntil = Long.MIN_VALUE;
@@ -44,7 +44,7 @@ record CallHistory(List<ClientCall> all) {
         });
     }
 
-    /** The last second is left out, because it is not whole. */
+    /** Computes a figure for each second but the last, which is incomplete. */
     private double[] bySecond(ToDoubleFunction<List<ClientCall>> figure) {
         Map<Long, List<ClientCall>> seconds =
                 all.stream().collect(Collectors.groupingBy(call -> call.dueMillis() / 1_000));

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 /** The connections of one account to the routers, behind the balancer. Thread-safe. */
 final class ConnectionPool implements AutoCloseable {
 
-    /** What is done on one connection. */
+    /** An action that borrows one connection. */
     interface ClientAction<T> {
         T on(BlockingClient client) throws IOException, InterruptedException;
     }
@@ -27,7 +27,7 @@ final class ConnectionPool implements AutoCloseable {
     private final String accessKey;
     private final int timeoutSeconds;
 
-    /** As many as were ever in use at one time. */
+    /** The idle connections of each router. The pool grows to the peak of concurrent use. */
     private final Map<LocalNode, Deque<BlockingClient>> idle = new ConcurrentHashMap<>();
 
     ConnectionPool(LoadBalancer balancer) {
@@ -70,7 +70,7 @@ final class ConnectionPool implements AutoCloseable {
         return use(client -> client.ask(operation, body));
     }
 
-    /** The same for an operation of {@code stator admin}. */
+    /** Like {@link #ask}, for an operation of {@code stator admin}. */
     <A> A askAdmin(OperatorCall<A> call) throws IOException, InterruptedException {
         return use(client -> new AdminClient(client).ask(call));
     }

@@ -117,7 +117,7 @@ final class FailoverWorkload implements ScenarioWorkload, AutoCloseable {
     }
 
     private synchronized void failed(Region region, IOException error) {
-        // The kind of an error follows the operation or the address.
+        // In the message, the error's type follows the operation or the address.
         List<String> parts = List.of(String.valueOf(error.getMessage()).split(": ", -1));
         errors.merge(
                 "%s in %s".formatted(parts.get(Math.min(1, parts.size() - 1)), region.name()),

@@ -10,28 +10,28 @@ import java.util.Optional;
 
 /**
  * What one scenario does to the cluster. {@link ScenarioRun} calls the methods in their order here,
- * on one thread; only {@link #reports} is called by the observer. It repeats {@link #prepare},
+ * on one thread; only {@link #reports} is called by the observer. It retries {@link #prepare},
  * {@link #evidence}, {@link #checkRecovered} and {@link #finish} while they throw an IOException.
  */
 interface Fault extends AutoCloseable {
     /** Creates what the fault needs, before anything is measured. */
     default void prepare() throws IOException, InterruptedException {}
 
-    /** Returns what the measured clients do, if not the usual. */
+    /** Returns the workload of the measured clients; empty for the default. */
     default Optional<ScenarioWorkload> workload() {
         return Optional.empty();
     }
 
-    /** Starts the clients of this fault that work in the calm times too. */
+    /** Starts those of this fault's clients that also run before and after the fault. */
     default void startClients() {}
 
-    /** Makes the fault, and returns what it has done. */
+    /** Injects the fault, and returns a description of it. */
     String begin() throws ViolationException, IOException, InterruptedException;
 
     /** Returns what shows that the fault has taken effect. */
     String evidence() throws IOException, InterruptedException;
 
-    /** Asks Stator a question of this fault alone. Each answer shows the fault. */
+    /** Runs a query that is specific to this fault. Each result counts as a detection. */
     default List<Observation> reports() throws IOException, InterruptedException {
         return List.of();
     }

@@ -7,14 +7,14 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** Further clients that a fault brings with it. They do not back off. */
+/** Extra clients that a fault starts. They do not back off. */
 final class Flood implements AutoCloseable {
     private static final class Second {
         private long offered;
         private long served;
     }
 
-    /** One attempt; an IOException says that it was not served. */
+    /** One attempt; an IOException means that it was not served. */
     interface FloodAttempt {
         void run() throws IOException, InterruptedException;
     }
@@ -22,7 +22,7 @@ final class Flood implements AutoCloseable {
     private final Timeline timeline;
     private final PeriodicTasks clients = new PeriodicTasks();
 
-    /** By when the attempts ended. */
+    /** The counts of attempts, by the second in which they ended. */
     private final NavigableMap<Long, Second> seconds = new TreeMap<>();
 
     Flood(Timeline timeline) {
@@ -88,7 +88,7 @@ final class Flood implements AutoCloseable {
                                 .toArray());
     }
 
-    /** Returns when all attempts have ended. */
+    /** Stops the clients, and waits for the attempts in flight. */
     @Override
     public void close() {
         clients.close();

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The nodes of GAC are cut off while throttling is on. A table that is offered twice its provision
- * must go on getting about that provision: neither all that is offered, nor nothing.
+ * The nodes of GAC are cut off while throttling is on. A table that is offered twice its
+ * provisioned capacity must go on getting about that capacity: neither all that is offered, nor
+ * nothing.
  */
 final class GacLoss implements Fault {
     private static final String TABLE = "gameday-throttled";

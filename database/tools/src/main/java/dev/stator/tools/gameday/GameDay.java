@@ -18,8 +18,8 @@ public final class GameDay {
     private static final int WARM_UP_SECONDS = 10;
 
     /**
-     * Six virtual machines on one host would spend its processors on their second compiler. The
-     * archive works at a pace at which an outage of seconds shows.
+     * Turns off the C2 compiler, on which six JVMs would spend the host's processors. The archive
+     * uploads often enough for an outage of seconds to show.
      */
     private static final List<String> JAVA_OPTIONS =
             List.of(
@@ -31,12 +31,12 @@ public final class GameDay {
     private static final String BILLING =
             "\"BillingMode\":\"PAY_PER_REQUEST\",\"WarmThroughput\":{\"WriteUnitsPerSecond\":12000}";
 
-    /** Who follows a game day. */
+    /** Receives the progress of a game day. */
     public interface Listener {
-        /** Is told in a line what happens. */
+        /** Receives one line of progress. */
         void log(String line);
 
-        /** Is shown the results so far, after each scenario. */
+        /** Receives the results so far, after each scenario. */
         void show(GameDayResult soFar) throws IOException;
     }
 
@@ -52,14 +52,14 @@ public final class GameDay {
     }
 
     /**
-     * Runs the plan to its end, or until a scenario does not reach its own. No process is left.
+     * Runs the plan to its end, or until a scenario aborts. No process is left.
      *
      * @throws IOException if a cluster does not start
      */
     public static GameDayResult run(GameDayPlan plan, Listener listener)
             throws IOException, InterruptedException {
         GameDay day = new GameDay(plan, listener);
-        // The path starts at the directory of the configuration.
+        // The archive's path is relative to the configuration file.
         day.runScenarios(
                 Predicate.not(Scenario::needsRegions),
                 plan.directory(),

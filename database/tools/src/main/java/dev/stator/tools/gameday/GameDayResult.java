@@ -3,10 +3,10 @@ package dev.stator.tools.gameday;
 import java.util.List;
 
 /**
- * What a game day has come to so far.
+ * The results of a game day so far.
  *
- * @param results of the first of the planned scenarios
- * @param environment when and on what it ran, for people
+ * @param results those of the scenarios that have run, in the planned order
+ * @param environment describes when and on what it ran
  */
 public record GameDayResult(
         List<Scenario> planned, List<ScenarioResult> results, String environment) {

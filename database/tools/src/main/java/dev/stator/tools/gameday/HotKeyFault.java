@@ -53,7 +53,7 @@ final class HotKeyFault implements Fault {
         return "%d clients begin to increment the item '%s'".formatted(CLIENTS, KEY);
     }
 
-    /** The key counts as found once it has most of the access that the table has had lately. */
+    /** Reports the key once it accounts for most of the table's recent traffic. */
     @Override
     public List<Observation> reports() throws IOException, InterruptedException {
         for (Resource table : testbed.consumption(MeasuredClients.TABLE)) {

@@ -134,7 +134,7 @@ public final class HtmlReport {
         html.append("</table></div>\n");
     }
 
-    /** All text that comes from a run passes through here. */
+    /** Appends an element and escapes its text. All text from a run passes through here. */
     private void add(String element, String classes, String text) {
         html.append(
                 "<%1$s%2$s>%3$s</%1$s>"

@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands for the load balancer in front of the routers. It asks each for {@code /ready}, and takes
- * those in turn that are. While none is, it takes all. Thread-safe.
+ * Simulates a load balancer in front of the routers. It probes each at {@code /ready}, and rotates
+ * through those that are ready, or through all if none is. Thread-safe.
  */
 final class LoadBalancer implements AutoCloseable {
     private static final int PERIOD_MILLIS = 500;
@@ -49,7 +49,7 @@ final class LoadBalancer implements AutoCloseable {
                         .toList());
     }
 
-    /** Asks a node of any role. */
+    /** Probes the readiness of a node of any role. */
     static boolean isReady(LocalNode node) {
         try {
             HttpURLConnection probe =

@@ -15,9 +15,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The application whose experience a scenario measures. It makes calls at a fixed rate, whatever
- * becomes of earlier ones: in turn a write and a read of its {@link ScenarioWorkload}. It retries
- * as an SDK does. The rate, the attempts and their timeout bound the calls under way.
+ * The application whose experience a scenario measures. It makes calls at a fixed rate, without
+ * waiting for earlier ones: in turn a write and a read of its {@link ScenarioWorkload}. It retries
+ * as an SDK does. The rate, the attempts and their timeout bound the calls in flight.
  */
 final class MeasuredClients implements AutoCloseable {
     static final String TABLE = "gameday";
@@ -32,7 +32,7 @@ final class MeasuredClients implements AutoCloseable {
     private final PeriodicTasks pacer = new PeriodicTasks();
     private long begun;
 
-    /** Begins to call. */
+    /** Starts the calls. */
     MeasuredClients(ScenarioWorkload workload, Timeline timeline) {
         this.workload = workload;
         this.timeline = timeline;
@@ -131,7 +131,7 @@ final class MeasuredClients implements AutoCloseable {
         return new CallHistory(List.copyOf(calls));
     }
 
-    /** Returns when all calls have ended. */
+    /** Stops calling, and waits for the calls in flight. */
     @Override
     public void close() {
         pacer.close();

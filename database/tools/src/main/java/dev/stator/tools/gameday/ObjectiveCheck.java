@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 public record ObjectiveCheck(String subject, String objective, String measured, boolean isMet) {
 
     /**
-     * @param millis empty where it never came about
+     * @param millis empty if the event never happened
      */
     static ObjectiveCheck ofTime(String subject, int secondsMax, OptionalLong millis) {
         return new ObjectiveCheck(

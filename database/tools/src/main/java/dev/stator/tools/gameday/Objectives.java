@@ -5,7 +5,7 @@ package dev.stator.tools.gameday;
  *
  * @param detectSeconds from the fault until Stator reports it
  * @param disruptionSeconds in which calls fail or are slow, in sum
- * @param recoverSeconds from the end of the fault until the cluster is whole
+ * @param recoverSeconds from the end of the fault until the cluster is healthy
  * @param successPercent of the calls, after their retries
  */
 record Objectives(

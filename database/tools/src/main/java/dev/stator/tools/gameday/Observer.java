@@ -18,9 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Asks what an operator would ask, twice a second, and writes each change to the timeline: the
- * health check, the events, the alarms, and which routers are ready. A question that fails is asked
- * again.
+ * Polls what an operator would check, twice a second, and writes each change to the timeline: the
+ * health check, the events, the alarms, and which routers are ready. A failed query is retried.
  */
 final class Observer implements AutoCloseable {
     private static final int PERIOD_MILLIS = 500;
@@ -36,9 +35,9 @@ final class Observer implements AutoCloseable {
     private final PeriodicTasks pollers = new PeriodicTasks();
 
     /**
-     * Begins to ask. What is reported now is taken as known.
+     * Starts polling. What is already reported does not enter the timeline.
      *
-     * @param faultQuery a further question
+     * @param faultQuery the query that is specific to the fault
      */
     Observer(Testbed testbed, Timeline timeline, Query faultQuery)
             throws IOException, InterruptedException {

@@ -7,7 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Threads that each repeat one step until they are closed. Owned by one thread. */
+/** Threads that each repeat one task until they are closed. Owned by one thread. */
 final class PeriodicTasks implements AutoCloseable {
     interface Task {
         void run() throws InterruptedException;
@@ -18,7 +18,7 @@ final class PeriodicTasks implements AutoCloseable {
     private volatile boolean stopped;
 
     /**
-     * @param periodMillis from the start of a step to that of the next, unless it takes longer
+     * @param periodMillis the least time between the starts of two runs
      */
     void start(long periodMillis, Task task) {
         running.add(
@@ -37,7 +37,7 @@ final class PeriodicTasks implements AutoCloseable {
         return running.size();
     }
 
-    /** Returns when all steps have ended. Fails if one has thrown an exception. */
+    /** Stops the tasks and waits for them. Fails if one has thrown an exception. */
     @Override
     public void close() {
         stopped = true;

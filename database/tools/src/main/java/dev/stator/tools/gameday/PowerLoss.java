@@ -25,7 +25,7 @@ abstract class PowerLoss implements Fault {
 
     abstract List<LocalNode> choose() throws IOException, InterruptedException;
 
-    /** Returns what the loss has done within the cluster; as {@link #evidence}. */
+    /** Describes the loss's effect within the cluster, as part of {@link #evidence}. */
     abstract String effect(List<LocalNode> lostNodes) throws IOException, InterruptedException;
 
     @Override
@@ -134,7 +134,7 @@ abstract class PowerLoss implements Fault {
     }
 
     static final class OfMemDs extends PowerLoss {
-        /** Only the first router has ever been asked for it. */
+        /** A table that only the first router has cached. */
         private static final String UNUSED_TABLE = "gameday-unused";
 
         OfMemDs(Testbed testbed) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * The clients' region is cut off, and loses its power a second later, so that it has acknowledged
- * writes that the other region lacks. The stage's operator works in the region that survives.
+ * writes that the other region lacks. The operator's connections go to the region that survives.
  */
 final class RegionLoss implements Fault {
     private static final String HOME = "us-east-1";
@@ -59,7 +59,10 @@ final class RegionLoss implements Fault {
     /** The writes that the surviving region lacked at the return, and still lacks. */
     private final Deque<Integer> pending = new ArrayDeque<>();
 
-    /** The others of them, with the time from their acknowledgement until they were found. */
+    /**
+     * The writes that have arrived since the return, with the time from their acknowledgement until
+     * they were found.
+     */
     private final Map<Integer, Long> delayMillis = new TreeMap<>();
 
     RegionLoss(Testbed testbed, Timeline timeline, Consumer<String> note) {

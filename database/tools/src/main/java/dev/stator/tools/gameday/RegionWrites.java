@@ -72,7 +72,7 @@ final class RegionWrites {
         return Optional.ofNullable(acknowledged.floorKey(beganMillis.size() - READ_DISTANCE));
     }
 
-    /** Takes the answer to a consistent read that began after the write's acknowledgement. */
+    /** Checks the result of a consistent read that began after the write's acknowledgement. */
     synchronized void read(int number, String region, OptionalInt found) {
         if (isKept(number, found)) {
             return;
@@ -131,7 +131,7 @@ final class RegionWrites {
         return overtaken.stream().boxed().toList();
     }
 
-    /** Takes the table of a region after replication has ended. Returns all lost writes. */
+    /** Checks the table of a region after replication has ended. Returns all lost writes. */
     synchronized List<Integer> compare(Map<String, Integer> table) {
         acknowledged.keySet().stream()
                 .filter(number -> !isKept(number, numberIn(table, number)))

@@ -48,7 +48,6 @@ public enum Scenario {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns in one sentence what is done. */
     public String description() {
         return description;
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/** What one scenario came to, and the verdict on it. */
+/** The measurements of one scenario, compared with its objectives. */
 public final class ScenarioResult {
     /** The subjects of the checks that every scenario has and that the summaries show. */
     static final List<String> COMMON_CHECKS =
@@ -19,10 +19,10 @@ public final class ScenarioResult {
                     "calls that succeeded",
                     "lost writes");
 
-    /** Of the acknowledged writes of the whole day, so many were missing in a read. */
+    /** The acknowledged writes of all scenarios so far, and how many of them a read has missed. */
     record WriteCounts(int acknowledged, int lost) {}
 
-    /** The checks and plots of one fault alone. */
+    /** The checks and plots that are specific to one fault. */
     record FaultResults(List<ObjectiveCheck> checks, List<Plot> plots) {
         static final FaultResults NONE = new FaultResults(List.of(), List.of());
     }
@@ -126,7 +126,7 @@ public final class ScenarioResult {
         return scenario;
     }
 
-    /** Returns those of {@link #COMMON_CHECKS} first. */
+    /** Returns the checks, beginning with the {@link #COMMON_CHECKS}. */
     public List<ObjectiveCheck> checks() {
         return List.copyOf(checks);
     }

@@ -11,17 +11,24 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One scenario: a calm time, the fault, its end, the recovery, a calm time, and the checks. */
+/**
+ * Runs one scenario, and records when it reaches each phase.
+ *
+ * <p>The phases are: prepare a healthy cluster, run steady load, inject the fault, find evidence of
+ * its effect, hold it, end it, await the recovery, run steady load again, and check the writes. The
+ * measured clients call from the first steady phase through the second. A step that keeps failing
+ * aborts the scenario with a violation.
+ */
 final class ScenarioRun {
     private static final int STEADY_SECONDS = 4;
 
     /** A node gets its leaderships back from ten seconds after its return. */
     private static final int LEADER_RETURN_SECONDS = 12;
 
-    /** A fault waits for its detection for so many times the objective. */
+    /** The wait for a fault's detection ends after this multiple of the objective. */
     private static final int DETECTION_TIMEOUT_FACTOR = 2;
 
-    /** A step that is repeated while it throws an IOException. */
+    /** A step that is retried while it throws an IOException. */
     private interface RetriedStep {
         void run() throws IOException, InterruptedException;
     }
@@ -46,7 +53,7 @@ final class ScenarioRun {
         this.log = log;
     }
 
-    /** After a result with a finding, the state of the cluster is not known. */
+    /** Runs the scenario. If the result has a violation, the state of the cluster is unknown. */
     ScenarioResult run(ScenarioWorkload defaultWorkload) throws InterruptedException {
         Optional<String> violation = Optional.empty();
         try (Fault fault = fault()) {

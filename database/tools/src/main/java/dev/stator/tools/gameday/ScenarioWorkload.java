@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** What the {@link MeasuredClients} call, and how their writes are checked. */
 interface ScenarioWorkload {
-    /** One attempt at a call, which may be repeated. Every error is an IOException. */
+    /** One attempt at a call, which may be retried. Every error is an IOException. */
     interface Attempt {
         void run() throws IOException, InterruptedException;
     }
@@ -17,6 +17,6 @@ interface ScenarioWorkload {
 
     Attempt write();
 
-    /** Reads the table while nobody writes, and names some lost writes. */
+    /** Reads the table while no client writes, and names some lost writes. */
     WriteCounts check(Consumer<String> note) throws IOException, InterruptedException;
 }

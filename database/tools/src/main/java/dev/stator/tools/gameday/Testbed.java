@@ -17,12 +17,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The cluster of a game day, and the ways to it.
+ * The cluster of a game day, and the connections to it.
  *
- * <p>Zone a has two racks, so that one can stand in for the other. MemDS and GAC have nodes of
- * their own, so that they can fail alone.
+ * <p>Zone a has two racks, so that one can host log replicas for the other. MemDS and GAC have
+ * nodes of their own, so that they can fail alone.
  *
- * @param operator the connections of all but the clients and the floods
+ * @param operator the connections for set-up, observation and checks
  * @param archive the directory of the archive
  */
 record Testbed(LocalCluster cluster, LoadBalancer balancer, ConnectionPool operator, Path archive) {
@@ -79,8 +79,8 @@ record Testbed(LocalCluster cluster, LoadBalancer balancer, ConnectionPool opera
     }
 
     /**
-     * Returns what keeps the cluster from being whole: a problem of its health, or a node that is
-     * not ready.
+     * Returns the nodes that are not ready, or else the health check's problems; empty if the
+     * cluster is healthy.
      */
     Optional<String> healthProblem() throws IOException, InterruptedException {
         List<LocalNode> unready =

@@ -25,7 +25,7 @@ record TimelineEntry(long millis, Source source, String kind, String node, Strin
         return source == Source.HEALTH && kind.equals(ofKind);
     }
 
-    /** Returns whether the health check or an event says that this node is away. */
+    /** Returns whether the health check or an event reports this node as down. */
     boolean reportsDown(String name) {
         return (isProblem("AWAY") && node.equals(name))
                 || (source == Source.EVENT && text.contains(ListedEvent.ofNodeDown(name)));

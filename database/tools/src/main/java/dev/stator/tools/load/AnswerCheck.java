@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.stator.tools.client.ResponseParser;
 import org.jspecify.annotations.Nullable;
 
-/** Whether an answer is right, as far as can be told at little cost. Owned by one thread. */
+/** Checks a benchmark's responses, as far as that is cheap. Owned by one thread. */
 final class AnswerCheck {
     private static final byte[] ITEM = "\"Item\"".getBytes(US_ASCII);
     private static final byte[] COUNT =
@@ -15,7 +15,7 @@ final class AnswerCheck {
 
     private final byte[] keyText = new byte[RequestTemplate.KEY_LENGTH];
 
-    /** The type of the error; null if the answer is right. */
+    /** Returns the type of the error; null if the response is correct. */
     @Nullable String errorOf(Operation operation, long key, ResponseParser answer) {
         if (!answer.hasIntactBody()) {
             return "WrongChecksum";

@@ -52,7 +52,7 @@ final class Batches extends RequestSource {
         pending.set(0, Math.toIntExact(Math.ceilDiv(range.items(), BATCH_ITEMS)));
     }
 
-    /** Where the item with that index goes. */
+    /** Returns the keys of the item with that index. */
     static RequestTemplate.Keys keysOf(long item, boolean collections) {
         return collections
                 ? new RequestTemplate.Keys(item / COLLECTION_SIZE, (int) (item % COLLECTION_SIZE))

@@ -26,7 +26,7 @@ public final class BenchClient implements AutoCloseable {
     private final BenchProgress progress;
     private final List<Driver> drivers = new ArrayList<>();
 
-    /** Uses those loops, which stay their owner's. */
+    /** Creates a client. The caller keeps ownership of the loops. */
     public BenchClient(
             List<ClientLoop> loops,
             List<Endpoint> endpoints,
@@ -67,7 +67,7 @@ public final class BenchClient implements AutoCloseable {
         }
     }
 
-    /** How many sources a slice needs. */
+    /** Returns the number of drivers. Each needs its own request source. */
     public int drivers() {
         return drivers.size();
     }
@@ -85,7 +85,7 @@ public final class BenchClient implements AutoCloseable {
     }
 
     /**
-     * Runs a slice until its time is over or its sources have no more.
+     * Sends requests until the time is over or the sources are exhausted.
      *
      * @param sources one for each driver
      * @param pacing for all drivers together

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run does.
+ * The parameters of a run of {@code stator bench}.
  *
  * @param endpoints the first is what the others are compared with
  * @param data each endpoint is measured with each of these; the first is compared with the others
@@ -21,17 +21,17 @@ public record BenchPlan(
         List<DataSet> data,
         long seed) {
     /**
-     * How the client works.
+     * The client's settings.
      *
      * @param connections to each endpoint, over all threads
      * @param timeoutMillis after which a request is given up
-     * @param caBundle whose certificates are trusted; null for those that Java trusts
+     * @param caBundle a file of trusted certificates; null for those that Java trusts
      */
     public record ClientSettings(
             int connections, int threads, int timeoutMillis, @Nullable Path caBundle) {}
 
     /**
-     * How long and how fast.
+     * The rate and the durations. A slice is one uninterrupted measurement.
      *
      * @param pacing for all threads together
      * @param warmUpSeconds for each endpoint and workload

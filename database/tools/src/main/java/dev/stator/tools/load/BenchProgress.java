@@ -1,8 +1,8 @@
 package dev.stator.tools.load;
 
-/** Hears about once a second how a run goes, and in the end that all is done. */
+/** Receives a benchmark's progress, about once a second. */
 public interface BenchProgress {
-    /** Tells nobody. */
+    /** Ignores all progress. */
     BenchProgress NONE =
             new BenchProgress() {
                 @Override
@@ -15,10 +15,10 @@ public interface BenchProgress {
                 public void done() {}
             };
 
-    /** So many right and wrong answers a second of late, doing that. */
+    /** Reports the current activity, and the recent rate of responses including errors. */
     void update(String activity, double answersPerSecond);
 
-    /** A line that is to stay in sight. */
+    /** Prints a line that later updates do not overwrite. */
     void note(String line);
 
     void done();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** What a run found. */
+/** The results of a benchmark run. A slice is one uninterrupted measurement of a workload. */
 public record BenchResult(BenchPlan plan, List<Series> series) {
     /** A server whose JIT compilers take more of its processor time is not warm. */
     public static final double WARM_COMPILER_SHARE_MAX = 0.05;
@@ -13,14 +13,14 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
     /** All slices of one workload on one table of an endpoint, in the order of the rounds. */
     public record Series(
             Workload workload, Endpoint endpoint, long keys, List<SliceResult> slices) {
-        /** All slices as one. */
+        /** Returns the sum of all slices. */
         public RequestStats total() {
             RequestStats total = new RequestStats();
             slices.forEach(slice -> total.addLater(slice.stats()));
             return total;
         }
 
-        /** The median of the slices' right answers per second. */
+        /** The median of the slices' correct answers per second. */
         public double requestsPerSecond() {
             return Ratio.median(
                     slices.stream()
@@ -28,13 +28,13 @@ public record BenchResult(BenchPlan plan, List<Series> series) {
                             .toArray());
         }
 
-        /** Processor time of the client for each right answer, in microseconds. */
+        /** Processor time of the client for each correct answer, in microseconds. */
         public double clientMicrosPerRequest() {
             long nanos = slices.stream().mapToLong(SliceResult::clientNanos).sum();
             return micros(nanos);
         }
 
-        /** Processor time of the server for each right answer, in microseconds, where known. */
+        /** Processor time of the server for each correct answer, in microseconds, where known. */
         public OptionalDouble serverMicrosPerRequest() {
             boolean known = slices.stream().allMatch(slice -> slice.serverNanos().isPresent());
             long nanos = slices.stream().mapToLong(slice -> slice.serverNanos().orElse(0L)).sum();

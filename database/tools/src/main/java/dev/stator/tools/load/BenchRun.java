@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Carries out a plan. Endpoints and sizes of tables take turns, slice by slice, and every other
- * round in reverse: what the machine does meanwhile meets all of them.
+ * Runs a benchmark. Endpoints and table sizes take turns, in reverse order in every other round, so
+ * that a drift in the machine's speed affects all alike.
  */
 public final class BenchRun implements AutoCloseable {
     private static final int SHORT_SLICES = 8;
@@ -38,7 +38,9 @@ public final class BenchRun implements AutoCloseable {
         this.random = new SplittableRandom(plan.seed());
     }
 
-    /** Runs everything. */
+    /**
+     * Loads the tables, measures all workloads, and deletes the tables unless they are to be kept.
+     */
     public BenchResult run() throws IOException, InterruptedException, BenchException {
         for (int i = 0; i < plan.client().threads(); i++) {
             loops.add(new ClientLoop(plan.client().caBundle()));
@@ -125,7 +127,7 @@ public final class BenchRun implements AutoCloseable {
             for (int i = 0; i < targets.size(); i++) {
                 int turn = round % 2 == 0 ? i : targets.size() - 1 - i;
                 BenchTarget target = targets.get(turn);
-                System.gc(); // So that collections within the slice find little to copy.
+                System.gc(); // Collections within the slice then have little to copy.
                 String activity =
                         "round "
                                 + (round + 1)
@@ -144,9 +146,9 @@ public final class BenchRun implements AutoCloseable {
     }
 
     /**
-     * Many short slices follow a long one, since this process has to be warm as well: what a slice
-     * begins and ends with was compiled as if it never happened, and is slow for some 100 ms when
-     * it does.
+     * Runs one long slice and several short ones. The short ones warm up this process: the JIT
+     * compiler treats the start and end of a slice as never reached, and deoptimizing there costs
+     * about 100 ms.
      */
     private void warmUp(BenchTarget target, Workload workload)
             throws InterruptedException, BenchException {

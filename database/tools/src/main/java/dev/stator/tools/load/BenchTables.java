@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Makes the tables of a run at one endpoint, and deletes them. */
+/** Creates the tables of a run at one endpoint, and deletes them. */
 record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) {
     private static final int ACTIVE_TIMEOUT_SECONDS = 120;
     private static final int POLL_MILLIS = 100;
@@ -24,7 +24,7 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
     private static final int ATTEMPTS_MAX = 20;
 
     /**
-     * Makes a table and waits for it.
+     * Creates a table and waits for it.
      *
      * @return false if there is such a table already
      */
@@ -83,7 +83,7 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
         throw new BenchException("table " + table + " did not become ACTIVE: " + last);
     }
 
-    /** Whether the table has an item in that place. */
+    /** Returns whether the table has the item with these keys. */
     boolean has(String table, boolean collections, RequestTemplate.Keys keys)
             throws IOException, InterruptedException, BenchException {
         String key = "\"" + BenchItems.KEY + "\":{\"S\":\"" + BenchItems.key(keys.key()) + "\"}";
@@ -108,7 +108,7 @@ record BenchTables(ClientLoop loop, Endpoint endpoint, Credentials credentials) 
         call("DeleteTable", named(table));
     }
 
-    /** Calls on a connection of its own, and again while the call is throttled. */
+    /** Calls an operation on a new connection, and retries while it is throttled. */
     private Response call(String operation, String body) throws IOException, InterruptedException {
         Backoff backoff = new Backoff();
         try (BlockingClient client =

@@ -19,20 +19,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one endpoint from one thread over its connections. All but the public methods runs on the
- * thread of the loop.
+ * Sends load to one endpoint over a fixed number of connections, each with at most one request in
+ * flight. All state belongs to the loop's thread; the public methods hand their work to it.
  *
- * <p>A slice runs until its time is over or its source has no more; no request is sent after that,
- * and it ends when the last answer is there or its time-out has passed. One slice at a time.
+ * <p>One slice runs at a time. It <em>issues</em> requests until its time is over or its source is
+ * exhausted. It then <em>drains</em> until every request is answered or has timed out. Latency
+ * counts from when a request was due, and one that was due but never sent counts as unanswered.
  */
 public final class Driver {
     private static final int TICK_MILLIS = 50;
     private static final int RECONNECT_MILLIS = 100;
 
     /**
-     * How long the thread sleeps at least between requests of an open loop. To wake for each of
-     * 10,000 a second takes three times the processor time, which the server on the same machine
-     * lacks then. What is sent late by it counts as latency.
+     * The shortest sleep between requests of an open loop. Waking for each of 10,000 requests a
+     * second triples the processor time, at the cost of a server on the same machine. The resulting
+     * delay counts as latency.
      */
     private static final long SLEEP_NANOS_MIN = 500_000;
 
@@ -48,13 +49,12 @@ public final class Driver {
     private @Nullable SliceRun running;
     private boolean closing;
 
-    /** How many connections, and after how long a request is given up. */
     public record Settings(int connections, int timeoutMillis) {}
 
     /**
-     * A stretch of load.
+     * One uninterrupted interval of load.
      *
-     * @param durationNanos {@code Long.MAX_VALUE} for no end but the source's
+     * @param durationNanos {@code Long.MAX_VALUE} to run until the source is exhausted
      * @param answers counts answers while the slice runs
      */
     public record Slice(
@@ -82,7 +82,7 @@ public final class Driver {
         return connected;
     }
 
-    /** Runs a slice and tells what came of it. */
+    /** Runs a slice. The future completes with its statistics. */
     public CompletableFuture<RequestStats> run(Slice slice) {
         CompletableFuture<RequestStats> result = new CompletableFuture<>();
         loop.thread()
@@ -121,7 +121,7 @@ public final class Driver {
             this.result = result;
         }
 
-        /** Since the start. */
+        /** Returns the time since the start of the slice. */
         private long nowNanos() {
             return System.nanoTime() - startNanos;
         }
@@ -165,7 +165,9 @@ public final class Driver {
             }
         }
 
-        /** Requests that were due and found no connection free have had no answer. */
+        /**
+         * Stops sending. Requests that were due but found no free connection count as unanswered.
+         */
         private void stopIssuing(long nowNanos) {
             issuing = false;
             if (slice.source().hasNext() && slice.durationNanos() < Long.MAX_VALUE) {
@@ -178,7 +180,7 @@ public final class Driver {
             }
         }
 
-        /** Gives up requests whose time is over, and ends the slice where nothing else does. */
+        /** Times out requests, and ends the slice if no response does. */
         void tick() {
             if (running != this) {
                 return;
@@ -201,7 +203,7 @@ public final class Driver {
         }
     }
 
-    /** A place for a connection, which is opened again when it is lost. */
+    /** One connection and its request in flight. It reconnects when the connection is lost. */
     private final class Slot implements ApiConnection.ConnectionListener {
         private @Nullable ApiConnection connection;
         private @Nullable SliceRun run;

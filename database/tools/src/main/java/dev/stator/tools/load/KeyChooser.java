@@ -2,7 +2,7 @@ package dev.stator.tools.load;
 
 import java.util.random.RandomGenerator;
 
-/** Which of a number of keys comes next. Owned by one thread. */
+/** Draws random keys. Owned by one thread. */
 public sealed interface KeyChooser {
     /** The index of a key, from 0 on. */
     long next(RandomGenerator random);
@@ -21,7 +21,7 @@ public sealed interface KeyChooser {
         }
     }
 
-    /** All keys alike. */
+    /** Every key is equally likely. */
     record Uniform(long keys) implements KeyChooser {
         @Override
         public long next(RandomGenerator random) {
@@ -52,8 +52,8 @@ public sealed interface KeyChooser {
         }
 
         /**
-         * The sum of 1 / i^0.99 for i from 1 to n. The integral stands for the later terms, which
-         * is right to nine digits and keeps the cost of a slice apart from the number of keys.
+         * The sum of 1 / i^0.99 for i from 1 to n. An integral approximates the later terms to nine
+         * digits, so the cost does not grow with the number of keys.
          */
         static double zeta(long n) {
             long summed = Math.min(n, TERMS_MAX);

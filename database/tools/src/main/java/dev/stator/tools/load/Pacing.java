@@ -26,7 +26,7 @@ public sealed interface Pacing {
     /**
      * Requests arrive at a steady rate, whether or not the server keeps up. One that finds no
      * connection free waits, and its time counts from when it was due: a server that stalls for a
-     * second delays all requests of that second, not only those that were under way ("coordinated
+     * second delays all requests of that second, not only those that were in flight ("coordinated
      * omission").
      */
     record OpenLoop(double requestsPerSecond) implements Pacing {

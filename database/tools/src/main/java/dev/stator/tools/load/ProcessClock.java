@@ -53,7 +53,10 @@ public final class ProcessClock {
         return new ProcessClock(Path.of("/proc/" + pid + "/stat"));
     }
 
-    /** The process that listens at an endpoint, if it is on this machine and may be looked into. */
+    /**
+     * Returns the clock of the process that listens at an endpoint, if it runs on this machine and
+     * /proc shows it.
+     */
     public static Optional<ProcessClock> of(Endpoint endpoint) {
         try {
             InetAddress address = endpoint.address().getAddress();
@@ -100,7 +103,7 @@ public final class ProcessClock {
                 }
             }
         } catch (IOException e) {
-            // Another user's, or it ended while we looked.
+            // The process belongs to another user, or has just exited.
             return false;
         }
         return false;

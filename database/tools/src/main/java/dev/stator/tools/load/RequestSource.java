@@ -2,15 +2,15 @@ package dev.stator.tools.load;
 
 import java.util.random.RandomGenerator;
 
-/** Makes the requests of one thread, one after the other, each in the place of the one before. */
+/** Generates the requests of one thread. Each overwrites the previous one in the same buffer. */
 public abstract sealed class RequestSource permits RequestMix, Batches {
-    /** Items of a collection. */
+    /** The number of items in an item collection. */
     static final int COLLECTION_SIZE = 10;
 
     /** Whether there is a next request. */
     abstract boolean hasNext();
 
-    /** Makes the next request, which the accessors tell of. */
+    /** Generates the next request, which the accessors then describe. */
     abstract void next();
 
     abstract Operation operation();
@@ -21,10 +21,10 @@ public abstract sealed class RequestSource permits RequestMix, Batches {
 
     abstract int bodyLength();
 
-    /** Hears that the request with that key was answered rightly. */
+    /** Is called when the request with that key got a correct response. */
     void succeeded(long key) {}
 
-    /** Requests of a workload without end. */
+    /** Returns an endless source of a workload's requests. */
     public static RequestSource of(
             Workload workload, TableSpec tables, KeySpace space, RandomGenerator random) {
         return new RequestMix(workload, tables, space, random);
@@ -36,7 +36,7 @@ public abstract sealed class RequestSource permits RequestMix, Batches {
      * @param keys how many items there are
      */
     public record KeySpace(long keys, KeyChooser.Distribution distribution) {
-        /** How many partition keys an operation finds. */
+        /** Returns the number of distinct partition keys. */
         long partitionKeys(boolean onCollections) {
             return onCollections ? Math.max(1, keys / COLLECTION_SIZE) : keys;
         }

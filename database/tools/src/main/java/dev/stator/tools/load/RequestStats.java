@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * What came of requests. Latencies are those of right answers, and of requests that had no answer
- * in time, for which it is the least they would have had; answers that are errors are counted by
- * type only. Owned by one thread at a time.
+ * The counts and latencies of requests. Latencies cover correct responses, and unanswered requests
+ * with the time that they waited. Error responses are only counted, by type. Owned by one thread at
+ * a time.
  */
 public final class RequestStats {
     private static final long LATENCY_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
@@ -20,18 +20,18 @@ public final class RequestStats {
     private long successes;
     private long elapsedNanos;
 
-    /** A request that was answered rightly after that time. */
+    /** Records a correct response. */
     public void success(Operation operation, long latencyNanos) {
         successes++;
         record(operation, latencyNanos);
     }
 
-    /** A request that was answered with an error, or whose connection broke. */
+    /** Records an error response or a broken connection. */
     public void error(String type) {
         errors.merge(type, 1L, Long::sum);
     }
 
-    /** A request that was given up after that time. */
+    /** Records a request that was given up after that time. */
     void unanswered(Operation operation, String type, long latencyNanos) {
         error(type);
         record(operation, latencyNanos);
@@ -53,13 +53,13 @@ public final class RequestStats {
         elapsedNanos = nanos;
     }
 
-    /** Takes in what another thread saw in the same time. */
+    /** Adds another thread's statistics for the same interval. */
     public void addConcurrent(RequestStats other) {
         add(other);
         elapsedNanos = Math.max(elapsedNanos, other.elapsedNanos);
     }
 
-    /** Takes in what was seen in another time. */
+    /** Adds the statistics of a later interval. */
     public void addLater(RequestStats other) {
         add(other);
         elapsedNanos += other.elapsedNanos;
@@ -72,7 +72,7 @@ public final class RequestStats {
                 latencies.computeIfAbsent(operation, each -> emptyHistogram()).add(histogram));
     }
 
-    /** Requests that were answered rightly. */
+    /** Returns the number of correct responses. */
     public long successes() {
         return successes;
     }
@@ -86,12 +86,12 @@ public final class RequestStats {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** From the first request to the last answer. */
+    /** Returns the time from the first request to the last response. */
     public long elapsedNanos() {
         return elapsedNanos;
     }
 
-    /** Right answers a second. */
+    /** Returns the correct responses per second. */
     public double requestsPerSecond() {
         return elapsedNanos == 0
                 ? 0

@@ -31,7 +31,7 @@ final class RequestTemplate {
         this.placeholders = placeholders;
     }
 
-    /** A place that is filled for each request. */
+    /** A range of the template that is filled in for each request. */
     private record Placeholder(PlaceholderKind kind, int offset, int length) {}
 
     private enum PlaceholderKind {
@@ -47,7 +47,7 @@ final class RequestTemplate {
     }
 
     /**
-     * Where a request goes: the key, the item of its collection, and a transaction's second key.
+     * The keys of one request: partition key, sort key, and a transaction's second partition key.
      */
     record Keys(long key, int sortKey, long secondKey) {
         Keys(long key, int sortKey) {
@@ -63,7 +63,8 @@ final class RequestTemplate {
             switch (placeholder.kind) {
                 case KEY -> writeKey(keys.key, target, offset + placeholder.offset);
                 case SECOND_KEY -> writeKey(keys.secondKey, target, offset + placeholder.offset);
-                // Not from the seed: a server would take the tokens of a second run for retries.
+                // Tokens are not seeded, since a server would take those of a second run for
+                // retries.
                 case TOKEN ->
                         writeDigits(
                                 ThreadLocalRandom.current().nextLong(Long.MAX_VALUE),

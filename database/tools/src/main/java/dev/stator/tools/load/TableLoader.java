@@ -40,8 +40,8 @@ public final class TableLoader {
     }
 
     /**
-     * Writes the items, and notes the rate of each tenth of a large table. A table that is not new
-     * keeps the tenths that it has, so an interrupted load goes on.
+     * Writes the items, and reports the rate of each tenth of a large table. A table that is not
+     * new keeps the tenths that it has, so an interrupted load resumes.
      */
     void fill(long items, boolean isNew) throws IOException, InterruptedException, BenchException {
         int parts = items < ITEMS_IN_PARTS_MIN ? 1 : PARTS;
@@ -77,7 +77,7 @@ public final class TableLoader {
 
     /** Writes the items with an index from {@code from} to before {@code to}. */
     public RequestStats write(long from, long to) throws InterruptedException, BenchException {
-        // The last item goes last and alone, since it marks the range as whole.
+        // The last item goes last and alone, since it marks the range as complete.
         RequestStats stats = write(new Batches.Range(from, to - 1));
         stats.addLater(write(new Batches.Range(to - 1, to)));
         return stats;

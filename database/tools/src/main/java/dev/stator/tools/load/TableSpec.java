@@ -3,7 +3,7 @@ package dev.stator.tools.load;
 import java.util.Locale;
 
 /**
- * The tables of a run, whose names begin alike.
+ * The name prefix and the item format of a benchmark's tables.
  *
  * @param itemBytes the size of each item, as the API counts it
  */

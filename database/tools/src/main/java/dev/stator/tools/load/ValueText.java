@@ -7,7 +7,10 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Text for values: slices of one text that is the same in every run, each at a random place. */
+/**
+ * Supplies attribute values as substrings, at random offsets, of a text that is the same in every
+ * run.
+ */
 public final class ValueText {
     private static final String ALPHABET =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";

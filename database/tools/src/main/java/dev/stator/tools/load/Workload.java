@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What is asked for, and in which proportion. A, B and C are those of YCSB (Cooper et al.,
- * "Benchmarking Cloud Serving Systems with YCSB", SoCC 2010, table 2), with consistent reads.
+ * A mix of operations. A, B and C are those of YCSB (Cooper et al., "Benchmarking Cloud Serving
+ * Systems with YCSB", SoCC 2010, table 2), with consistent reads.
  */
 public enum Workload {
     A("half reads, half updates", Operation.GET_STRONG, Operation.UPDATE, 50),
@@ -52,7 +52,7 @@ public enum Workload {
         return Arrays.stream(values()).filter(each -> each.label().equals(label)).findFirst();
     }
 
-    /** What is asked for, at least once in a while. */
+    /** Returns the distinct operations of the mix. */
     List<Operation> operations() {
         return first == second ? List.of(first) : List.of(first, second);
     }

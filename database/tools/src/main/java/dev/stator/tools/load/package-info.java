@@ -1,4 +1,6 @@
-/** Generating load: keys, requests, the pace of their arrival, and what came of them. */
+/**
+ * The load generator of {@code stator bench}: keys, requests, their pacing, and their statistics.
+ */
 @NullMarked
 package dev.stator.tools.load;
 

@@ -33,7 +33,7 @@ final class AckCounter {
         return await(() -> total >= target, millisMax);
     }
 
-    /** The same for one node. */
+    /** Like {@link #awaitMore}, for one node. */
     synchronized boolean awaitMoreOf(int node, long count, long millisMax)
             throws InterruptedException {
         long target = acknowledged[node] + count;

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The operations of {@code stator admin}, through one node. An IOException says that one is to be
- * repeated.
+ * The operations of {@code stator admin}, through one node. An IOException means that the caller
+ * should retry.
  */
 record AdminApi(AdminClient admin) {
     AdminApi(BlockingClient node) {
@@ -64,7 +64,7 @@ record AdminApi(AdminClient admin) {
                 : Optional.of(String.join("; ", health.asText().lines().toList()));
     }
 
-    /** Fails if the table has no replica left, which no wait would mend. */
+    /** Fails if the table has no replica left, which no wait would repair. */
     void checkReplicasExist() throws ViolationException, IOException, InterruptedException {
         List<Replica> replicas =
                 admin.groups().stream()

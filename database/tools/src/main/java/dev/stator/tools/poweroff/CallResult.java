@@ -11,8 +11,8 @@ import java.net.ConnectException;
 import java.util.Set;
 
 /**
- * The outcome of a call of the workload, and the answer where it is done. What an error says of a
- * write is what docs/use/guarantees.md promises.
+ * The outcome of a workload's call, and its response if it succeeded. Errors are classified as
+ * docs/use/guarantees.md promises.
  */
 record CallResult(CallOutcome outcome, Json answer) {
     private static final int SERVER_ERROR = 500;
@@ -26,7 +26,7 @@ record CallResult(CallOutcome outcome, Json answer) {
                     "ProvisionedThroughputExceededException",
                     "ThrottlingException");
 
-    /** Makes a call, without retries. An answer that no fault explains is a finding. */
+    /** Makes a call, without retries. An answer that no fault explains is a violation. */
     static CallResult of(BlockingClient node, String operation, String body)
             throws ViolationException, InterruptedException {
         try {

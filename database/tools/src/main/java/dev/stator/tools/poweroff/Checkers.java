@@ -1,6 +1,9 @@
 package dev.stator.tools.poweroff;
 
-/** What the clients of a run tell of their calls. Each checker may be used by any thread. */
+/**
+ * The checkers to which the clients of a run report their calls. Each checker may be used by any
+ * thread.
+ */
 record Checkers(
         ItemHistories histories,
         TransferChecker transfers,
@@ -10,7 +13,7 @@ record Checkers(
         this(new ItemHistories(), new TransferChecker(), new ExpiryChecker(), new StreamChecker());
     }
 
-    /** Returns a number for a call, which no other one has. */
+    /** Returns a unique number for a call. */
     long nextNumber() {
         return histories.nextNumber();
     }

@@ -25,7 +25,7 @@ final class CopyChecker {
         return difference(indexed, index);
     }
 
-    /** Returns the first difference, which may be one of a copy that is late. */
+    /** Returns the first difference. It may only mean that the copy lags. */
     static Optional<String> difference(Map<ItemKey, Item> table, Collection<Item> copy) {
         Map<ItemKey, Item> missing = new TreeMap<>(table);
         for (Item item : copy) {

@@ -1,7 +1,7 @@
 package dev.stator.tools.poweroff;
 
 /**
- * What a run has met beside its power cuts.
+ * Counts what a run has exercised besides power cuts.
  *
  * @param splits of partitions of the table and its index
  * @param transfers transactions between accounts that have taken effect
@@ -10,7 +10,6 @@ package dev.stator.tools.poweroff;
  */
 public record Coverage(
         int joins, int drains, int wipes, int splits, long transfers, long expired, long records) {
-    /** Returns a line for people. */
     public String summary() {
         return "joins: %d; drains: %d; wipes: %d; splits: %d; transfers: %d; expired items: %d; stream records: %d"
                 .formatted(joins, drains, wipes, splits, transfers, expired, records);

@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks that an item goes when its time has passed, and not before, and that the stream tells who
- * has deleted it. Times are seconds since 1970, of the clock that the nodes use too.
+ * Checks that an item is deleted after its expiry time and never before, and that the stream
+ * attributes the delete to the service. Times are seconds since 1970, of the clock that the nodes
+ * use too.
  */
 final class ExpiryChecker {
     private static final String EXPIRING = "expiring-";
 
-    /** The last time that was acknowledged for each item, until it has passed. */
+    /** The last acknowledged expiry time of each item, until it has passed. */
     private final Map<ItemKey, Long> expiries = new HashMap<>();
 
     private long expired;
@@ -32,7 +33,7 @@ final class ExpiryChecker {
         expiries.put(key, expires);
     }
 
-    /** Returns how many deletes of expired items the stream has told. */
+    /** Returns how many deletes of expired items the stream has delivered. */
     synchronized long expired() {
         return expired;
     }

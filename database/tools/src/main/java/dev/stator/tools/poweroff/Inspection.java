@@ -15,12 +15,12 @@ import java.util.TreeMap;
 /**
  * Reads all that the cluster holds while no client writes, and gives it to the checkers.
  *
- * <p>Each look reads the table anew, because items still expire, and a transaction that has lost
- * its coordinator may still be ended.
+ * <p>Each attempt reads the table again, because items still expire, and a transaction that has
+ * lost its coordinator may still be ended.
  */
 record Inspection(LoadedCluster cluster, Checkers checkers, StreamReader reader) {
 
-    /** Checks everything; what needs one node only goes through the given one. */
+    /** Runs all checks. Those that need only one node use the given one. */
     void run(LocalNode any) throws ViolationException, IOException, InterruptedException {
         long beganSeconds = Instant.now().getEpochSecond();
         checkItems(any);

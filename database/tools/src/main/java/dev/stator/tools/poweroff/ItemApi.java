@@ -22,7 +22,7 @@ record ItemApi(BlockingClient node) {
     /**
      * Makes a call.
      *
-     * @param number of the call, which the item names afterwards
+     * @param number of the call, which a write stores in the item
      * @return what is known of it; empty where nothing was done
      */
     Optional<ItemOutcome> call(ItemKey key, ItemCall call, long number, int paddingBytes)

@@ -23,7 +23,7 @@ final class ItemClient implements LoadClient {
     private static final int QUIET_ITEMS = 1_000;
     private static final int PADDING_BYTES_MAX = 40_000;
 
-    /** Between attempts to reach a node that has no power. */
+    /** The pause between attempts to reach a node that has no power. */
     private static final long PAUSE_MILLIS = 50;
 
     private final ItemApi api;
@@ -31,7 +31,7 @@ final class ItemClient implements LoadClient {
     private final SplittableRandom random;
     private final Runnable acknowledged;
 
-    /** What it has last seen of each shared item, for conditions that may hold. */
+    /** The last token seen in each shared item, so that conditions have a chance to hold. */
     private final Map<ItemKey, OptionalLong> tokens = new LinkedHashMap<>();
 
     /**
@@ -102,7 +102,10 @@ final class ItemClient implements LoadClient {
         }
     }
 
-    /** A delete leaves no number in the stream; the images around it show that it is told. */
+    /**
+     * Reports a put or update to the stream's checker. A delete leaves no number in the stream; the
+     * chain of images verifies it.
+     */
     private void expectInStream(
             ItemKey key, ItemCall call, Optional<ItemOutcome> outcome, long number) {
         if (call instanceof ItemCall.Put || call instanceof ItemCall.Update) {

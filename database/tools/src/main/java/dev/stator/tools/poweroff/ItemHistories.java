@@ -17,8 +17,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * What was asked of each item, and what was answered. After each check an item's history is what it
- * was found to be, so that memory and work do not grow with the run.
+ * Records the calls on each item, and checks that they are linearizable.
+ *
+ * <p>A check appends a consistent read of the table to each history. It then replaces the history
+ * by one write of the value that was read, and the latest writes of unknown outcome, which may
+ * still take effect. So memory and work do not grow with the run.
  */
 final class ItemHistories {
     /**
@@ -43,18 +46,18 @@ final class ItemHistories {
         items.computeIfAbsent(key, _ -> new ArrayList<>()).add(operation);
     }
 
-    /** Calls whose outcome is known in part at least. */
+    /** Returns the number of recorded calls. */
     synchronized long calls() {
         return calls;
     }
 
-    /** Items whose history had too many possible orders, each time that it was checked. */
+    /** Returns how often a history had too many possible orders to be checked. */
     synchronized long undecided() {
         return undecided;
     }
 
     /**
-     * Checks all histories up to a consistent reading of the whole table, while nobody writes.
+     * Checks all histories up to a consistent reading of the whole table, while no client writes.
      *
      * @param found the items that are there
      */
@@ -93,7 +96,10 @@ final class ItemHistories {
         }
     }
 
-    /** An old value that comes back is older than the history, which was shortened since then. */
+    /**
+     * Names the kind of violation. A token from before the shortened history is an old value that
+     * came back, and does not count as invented.
+     */
     private static String classify(List<ItemOperation> history, List<ItemOperation> withRead) {
         long begin = withRead.getFirst().number();
         for (ItemOperation operation : withRead) {
@@ -113,7 +119,10 @@ final class ItemHistories {
         return operation.call().token().equals(token);
     }
 
-    /** As if the item had just been written; what was not answered may still come. */
+    /**
+     * Returns a history of one write of the image, and the unanswered writes that may still take
+     * effect.
+     */
     private static List<ItemOperation> shortened(
             List<ItemOperation> history, ItemOperation finalRead, ItemImage image) {
         List<ItemOperation> rest = new ArrayList<>();

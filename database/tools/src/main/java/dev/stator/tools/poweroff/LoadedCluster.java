@@ -22,9 +22,12 @@ record LoadedCluster(LocalCluster local, ClientLoop loop, Traffic traffic) {
     static final List<String> SPARE_NAMES = List.of("delta");
     static final List<String> ZONES = INITIAL_NODES.stream().map(NodeSpec::zone).toList();
 
-    /** One look at the cluster, through one node. */
+    /** One check of the cluster's state, through one node. */
     interface NodeProbe {
-        /** Returns what is not right yet; an IOException says that too. */
+        /**
+         * Returns what is still wrong; empty if the check passes. An IOException counts as a
+         * problem too.
+         */
         Optional<String> problem(BlockingClient node)
                 throws ViolationException, IOException, InterruptedException;
     }
@@ -37,7 +40,7 @@ record LoadedCluster(LocalCluster local, ClientLoop loop, Traffic traffic) {
         return local.network();
     }
 
-    /** As {@link LocalCluster#await}; a client that fails meanwhile is a finding too. */
+    /** As {@link LocalCluster#await}; a client that fails meanwhile is a violation too. */
     void await(String otherwise, LocalNode through, NodeProbe probe)
             throws ViolationException, IOException, InterruptedException {
         try (BlockingClient client = through.connect(loop)) {

@@ -12,12 +12,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the members, once in each round, so that its power cuts meet the change. Of three rounds
- * one lets a node join, a later one drains and removes a node of that zone, and one wipes a disk. A
- * change begins in a healthy cluster, so no more than one copy of a partition is lost at a time.
+ * Changes the members, once in each round, so that its power cuts overlap the change. Of three
+ * rounds one lets a node join, a later one drains and removes a node of that zone, and one wipes a
+ * disk. A change begins in a healthy cluster, so no more than one copy of a partition is lost at a
+ * time.
  */
 final class MemberChanges {
-    /** In so many rounds each kind has had its turn. */
+    /** Each kind of change occurs once in this many rounds. */
     static final int ROUNDS = 3;
 
     enum ChangeKind {
@@ -105,8 +106,8 @@ final class MemberChanges {
     }
 
     /**
-     * Stops and removes that node. Its records of the stream go with it, so they must have been
-     * read.
+     * Stops and removes the drained node. Its records of the stream go with it, so they must have
+     * been read.
      */
     void removeDrained() throws ViolationException, IOException, InterruptedException {
         LocalNode node = draining;

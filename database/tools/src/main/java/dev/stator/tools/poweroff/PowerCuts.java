@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 
 /**
  * Cuts the power of one node, of two or of all, also of nodes that are just coming back, and while
- * others stand still or are cut off.
+ * others are paused or cut off.
  */
 final class PowerCuts {
     private static final int ALL = Integer.MAX_VALUE;
 
-    /** How many nodes lose their power at once; dealt anew when all have had their turn. */
+    /** How many nodes lose power at once. The list is shuffled again whenever it is used up. */
     private static final List<Integer> CUT_SIZES = List.of(1, 1, 2, ALL);
 
     private final LoadedCluster cluster;

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a run does.
+ * The parameters of a power-off test.
  *
  * @param program the command that {@code node --config FILE --name NAME} is added to
  * @param directory of the nodes' data and logs; there must be none of an earlier run
- * @param seed of the faults and of the load; when they meet is up to the machine
+ * @param seed of the faults and of the load; their interleaving is not deterministic
  * @param cuts how often the power is cut, of one node, of two or of all
  * @param syncsLog false for a cluster that leaves a sync out, which the run is to find
  * @param roundTripMillis between any two nodes, which are configured for it

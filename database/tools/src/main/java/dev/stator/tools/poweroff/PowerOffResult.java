@@ -3,13 +3,13 @@ package dev.stator.tools.poweroff;
 import java.util.Optional;
 
 /**
- * What came of a run.
+ * The result of a power-off test.
  *
  * @param cuts how often the power was cut
- * @param nodesCut the nodes that lost theirs, together
+ * @param nodesCut the nodes that lost power, summed over all cuts
  * @param calls whose outcome was checked
  * @param undecided histories of items with too many possible orders for all to be tried
- * @param violation what is wrong; the run ends with the first one
+ * @param violation the first violation, which ends the run
  */
 public record PowerOffResult(
         int cuts,

@@ -51,9 +51,9 @@ public final class PowerOffRun {
     }
 
     /**
-     * Runs the plan to its end or to the first finding. No process is left.
+     * Runs the plan to its end or to the first violation. No process is left.
      *
-     * @param log is told in a line what happens
+     * @param log receives lines of progress
      */
     public static PowerOffResult run(PowerOffPlan plan, Consumer<String> log)
             throws IOException, InterruptedException {
@@ -117,7 +117,10 @@ public final class PowerOffRun {
                 });
     }
 
-    /** The first rounds leave a cut for each kind of change that is still to come. */
+    /**
+     * Returns the number of cuts for a round. The first rounds reserve one for each kind of member
+     * change that is still to come.
+     */
     private int cutsOfRound(int round) {
         int spare = plan.cuts() - power.cuts() - Math.max(0, MemberChanges.ROUNDS - round);
         return Math.clamp(spare, 1, 1 + random.nextInt(CUTS_OF_ROUND_MAX));

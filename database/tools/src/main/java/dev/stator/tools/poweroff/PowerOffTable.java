@@ -43,7 +43,7 @@ final class PowerOffTable {
         return new String(JsonWriter.bytes(target -> JsonWriter.write(attributes, target)), UTF_8);
     }
 
-    /** Reads an item of an answer. One that no client can have written is a finding. */
+    /** Reads an item of an answer. One that no client can have written is a violation. */
     static Item item(Json json) throws ViolationException {
         try {
             Item item = json.item();
@@ -51,7 +51,7 @@ final class PowerOffTable {
                 return item;
             }
         } catch (TypedValues.NotTypedException e) {
-            // The finding below shows it as it is.
+            // The violation below shows the raw item.
         }
         throw new ViolationException("an item that nobody has written: " + json.serialize());
     }

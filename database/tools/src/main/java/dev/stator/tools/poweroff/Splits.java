@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * threshold of size, that begins a split right before a power cut, however fast the machine is.
  */
 final class Splits {
-    /** Of an on-demand table, and of its index. */
+    /** An on-demand table and its index each start with this many partitions. */
     private static final int INITIAL_PARTITIONS = 4;
 
     private static final int WRITE_UNITS_PER_PARTITION = 1_000;

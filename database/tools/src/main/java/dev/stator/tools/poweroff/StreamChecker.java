@@ -12,12 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks that the stream tells each change once and in order. The old image of a record is the new
- * one of the item's record before, and the last new images are the table. Each acknowledged write
- * has a record, and no refused one has.
+ * Checks that the stream delivers each change once and in order.
+ *
+ * <p>Each record's old image must equal the new image of the item's previous record, and the last
+ * new images must equal the table. Every acknowledged write must have a record, and no refused
+ * write may have one.
  */
 final class StreamChecker {
-    /** The table as the records up to now make it. */
+    /** The table as rebuilt from the records so far. */
     private final Map<ItemKey, Item> images = new HashMap<>();
 
     private final Set<Write> delivered = new HashSet<>();
@@ -71,7 +73,7 @@ final class StreamChecker {
      * Checks the records up to now against a consistent reading of the table, while no client
      * writes.
      *
-     * @return what the stream has not told yet
+     * @return what the stream has not delivered yet
      */
     synchronized Optional<String> check(Map<ItemKey, Item> table) throws ViolationException {
         for (Write write : refused) {

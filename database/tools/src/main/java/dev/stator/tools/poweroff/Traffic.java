@@ -75,7 +75,7 @@ final class Traffic {
         }
     }
 
-    /** Fails if a client was given an answer that must not be. */
+    /** Fails if a client has found a violation. */
     void check() throws ViolationException {
         ViolationException found = violation;
         if (found != null) {
@@ -83,7 +83,7 @@ final class Traffic {
         }
     }
 
-    /** Returns when all calls have ended. */
+    /** Stops the clients, and waits for their calls in flight. */
     void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {

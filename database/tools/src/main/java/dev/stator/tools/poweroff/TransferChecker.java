@@ -13,12 +13,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Checks that transactions take effect whole and once, or not at all, and that no reader sees half
- * of one.
+ * Checks that transactions take effect atomically and once, or not at all, and that no reader sees
+ * half of one.
  */
 final class TransferChecker {
     /**
-     * By receipt. Those that were refused are left out, so that their receipts come from nowhere.
+     * The transfers that may have taken effect, by receipt. Refused ones are left out, so finding
+     * their receipt is a violation.
      */
     private final Map<ItemKey, Transfer> possible = new HashMap<>();
 
@@ -50,8 +51,8 @@ final class TransferChecker {
     /**
      * Checks a consistent reading of the table, while no client writes.
      *
-     * @return a balance that differs from the receipts; it may while a transaction without a
-     *     coordinator is ended
+     * @return a balance that differs from the receipts; that is legal while a transaction that lost
+     *     its coordinator is being recovered
      */
     synchronized Optional<String> check(Map<ItemKey, Item> table) throws ViolationException {
         for (ItemKey receipt : certain) {

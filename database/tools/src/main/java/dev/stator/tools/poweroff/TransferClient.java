@@ -19,7 +19,7 @@ record TransferClient(BlockingClient node, Checkers checkers, SplittableRandom r
     private static final int ATTEMPTS_MAX = 3;
     private static final int AMOUNT_MAX = 1_000;
 
-    /** Transactions that meet at an account cancel each other. */
+    /** The pause limits conflicts, since transactions on the same account cancel each other. */
     private static final int PAUSE_MILLIS_MAX = 300;
 
     @Override
@@ -67,7 +67,10 @@ record TransferClient(BlockingClient node, Checkers checkers, SplittableRandom r
         }
     }
 
-    /** Repeats the request under its token, also some that are done: it must take effect once. */
+    /**
+     * Sends a transaction. It is retried with the same token after an unknown outcome, and
+     * sometimes after a success, to check that it takes effect once.
+     */
     private CallOutcome send(String request) throws ViolationException, InterruptedException {
         CallOutcome outcome = CallResult.of(node, "TransactWriteItems", request).outcome();
         boolean retries =

@@ -3,8 +3,8 @@ package dev.stator.tools.profile;
 import java.util.List;
 
 /**
- * What a thread is about when it is seen in some code. The innermost frame that any of these knows
- * decides: a hash map's cost is that of who uses the map.
+ * The categories to which profile samples are attributed. The innermost frame that matches a
+ * category decides, so a hash map's cost goes to the code that uses it.
  */
 public enum Activity {
     NETWORK(
@@ -93,7 +93,7 @@ public enum Activity {
 
     private final String label;
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of makes no mutable one.
+    @SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
     private final List<String> prefixes;
 
     Activity(String label, String... prefixes) {

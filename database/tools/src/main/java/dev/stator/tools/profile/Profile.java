@@ -19,16 +19,16 @@ import jdk.jfr.consumer.RecordingFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a flight recording tells of processor time and of allocation.
+ * Attributes the processor time and allocations in a flight recording to activities.
  *
- * <p>How much a thread used is told by {@code jdk.ThreadCPULoad}; for what, by the stacks of its
- * {@code jdk.CPUTimeSample}s (JEP 509), in native code too. Samples alone would not do: the kernel
- * looks at its timers when the clock ticks, every 4 ms or so, and seldom meets a thread that wakes
- * up, works for some microseconds, and sleeps again. Threads of the virtual machine and of
- * libraries are not seen, but for garbage collection in {@code jdk.GCCPUTime}.
+ * <p>Each thread's total comes from {@code jdk.ThreadCPULoad}, and is divided by the stacks of its
+ * {@code jdk.CPUTimeSample}s (JEP 509), which include native code. Samples alone would undercount:
+ * the kernel checks its timers only on clock ticks, about every 4 ms, and so mostly misses a thread
+ * that runs for microseconds. Threads of the JVM and of native libraries are invisible, except for
+ * garbage collection in {@code jdk.GCCPUTime}.
  *
- * <p>Allocation is that of {@code jdk.ObjectAllocationSample}: a sample stands for all that its
- * thread allocated since the one before, so the first of each thread is left out.
+ * <p>Allocations come from {@code jdk.ObjectAllocationSample}. A sample stands for all that its
+ * thread allocated since the previous one, so each thread's first is skipped.
  */
 public final class Profile {
     private final Map<String, ThreadCosts> threads = new LinkedHashMap<>();
@@ -71,7 +71,7 @@ public final class Profile {
                 Duration user = event.getDuration("userTime");
                 collectionNanos += user.plus(event.getDuration("systemTime")).toNanos();
             }
-            default -> {} // Of no use here.
+            default -> {} // Other events are not needed.
         }
     }
 
@@ -81,7 +81,7 @@ public final class Profile {
                 name == null ? "(unnamed)" : name, each -> new ThreadCosts());
     }
 
-    /** A load is a part of what all processors could do since the one before. */
+    /** The event gives a thread's share of all processors since its previous such event. */
     private void takeLoad(RecordedEvent event) {
         ThreadCosts thread = costs(event.getThread("eventThread"));
         Instant now = event.getStartTime();

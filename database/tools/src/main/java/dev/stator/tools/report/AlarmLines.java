@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The answer of ListAlarms. */
+/** Formats the response of ListAlarms as text. */
 public record AlarmLines(Alarms answer) {
     private static final int ENDED_MAX = 10;
 
-    /** Returns whether every node has said that no alarm fires. */
+    /** Returns whether every node has reported that no alarm fires. */
     public boolean isClear() {
         return answer.alarms().isEmpty() && missing().isEmpty();
     }

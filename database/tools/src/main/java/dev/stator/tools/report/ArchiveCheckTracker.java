@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Follows the check of the archive's objects that an operator has asked for. */
 final class ArchiveCheckTracker {
-    /** The check is not waited for once this many answers in a row say that the archivist fails. */
+    /** The wait ends once this many responses in a row report that the archiver fails. */
     static final int FAILURES_MAX = 50;
 
     private boolean needsRequest = true;
@@ -22,7 +22,7 @@ final class ArchiveCheckTracker {
         return needsRequest;
     }
 
-    /** Takes the answer to that request, and returns whether the check moves. */
+    /** Applies a response, and returns whether the check is making progress. */
     boolean update(Optional<ScrubbedArchive> answer) {
         last = answer;
         if (answer.isEmpty()) {
@@ -34,7 +34,7 @@ final class ArchiveCheckTracker {
             since = archive.now();
         }
         failures = archive.works() ? 0 : failures + 1;
-        // A new archivist knows nothing of the request.
+        // A new archiver knows nothing of the request.
         needsRequest = !archive.isChecking() && !isVerified();
         return archive.isChecking() && archive.works();
     }

@@ -16,13 +16,16 @@ import java.util.OptionalLong;
 
 /** What the answer of DescribeArchive means for the health of a cluster. */
 record ArchiveHealth(Archive archive) {
-    /** The latest restorable time is promised to be no older. */
+    /** The promised bound on the age of the latest restorable time. */
     private static final long LAG_SECONDS_MAX = 300;
 
-    /** For so long a new epoch is named in the healthy line. */
+    /** A healthy cluster's summary mentions a new epoch for this long. */
     private static final Duration NEW_EPOCH_AGE_MAX = Duration.ofDays(1);
 
-    /** The finding is repeated daily while the copy writes, and an idle copy writes hourly. */
+    /**
+     * The summary mentions a copy of the cluster for this long. The finding is repeated daily while
+     * the copy writes, and an idle copy writes hourly.
+     */
     private static final Duration COPY_FINDING_AGE_MAX = Duration.ofHours(26);
 
     List<Problem> problems() {
@@ -51,7 +54,10 @@ record ArchiveHealth(Archive archive) {
         return problems;
     }
 
-    /** Returns the age of the oldest latest restorable time; empty while no table has a window. */
+    /**
+     * Returns the age of the oldest latest restorable time; empty while no table has a recovery
+     * window.
+     */
     OptionalLong lagSeconds() {
         return archive.tables().stream()
                 .flatMap(table -> table.window().stream())
@@ -85,7 +91,10 @@ record ArchiveHealth(Archive archive) {
         return archive.state() == ArchiveState.NONE;
     }
 
-    /** A window that has lost its beginning to a clock shows no gap. */
+    /**
+     * Reports restore points that a wrong clock has cost. They show as no gap if they were the
+     * start of a recovery window.
+     */
     private String wrongClock() {
         long days = archive.tables().stream().mapToLong(ArchivedTable::days).max().orElse(0);
         return archive.findings().reversed().stream()

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The answer of DescribeArchive, for people to read. */
+/** Formats the response of DescribeArchive as text. */
 public final class ArchiveTable {
     private static final String TABLE_ROW = "%-30s %4s  %-27s  %s";
     private static final String NODE_ROW = "%-30s %s";
@@ -139,7 +139,7 @@ public final class ArchiveTable {
                         finding.detail());
     }
 
-    /** Rounds up, so that only nothing shows as zero. */
+    /** Formats a size. It rounds up, so that only zero bytes show as zero. */
     private static String size(long bytes) {
         return bytes < 10 << 20
                 ? Math.ceilDiv(bytes, 1 << 10) + " KiB"

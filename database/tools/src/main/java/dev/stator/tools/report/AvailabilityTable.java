@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The answer of DescribeAvailability, for people to read. */
+/** Formats the response of DescribeAvailability as text. */
 public final class AvailabilityTable {
     private static final String TALLY = "%10s %8s %10s %8s";
     private static final int NAME_WIDTH = 20;
     private static final int PERCENT_DIGITS = 3;
 
-    /** Older silences of a node, or of the service, are only counted. */
+    /** Older outages of a node, or of the service, are only counted. */
     private static final int OUTAGES_MAX = 10;
 
     private final Availability answer;

@@ -12,7 +12,7 @@ import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
-/** A result as a table for people. */
+/** Formats benchmark results as a text table. */
 public final class BenchTable {
     private static final List<String> HEADER =
             List.of(

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
-/** The pages of RestoreCluster: what an old archive restores and loses, and how far that is. */
+/**
+ * All pages of RestoreCluster: what can be restored from an old archive, what is lost, and the
+ * state of each entry.
+ */
 public final class ClusterRestorePlan {
     /** A healthy cluster's archive is at most so far behind. */
     private static final Duration LAG_MAX = Duration.ofMinutes(5);
@@ -73,7 +76,7 @@ public final class ClusterRestorePlan {
                         what + (entry.detail().isEmpty() ? "" : ": " + entry.detail())));
     }
 
-    /** Returns a text that cannot steer a terminal. */
+    /** Replaces control characters, so that the text is safe to print on a terminal. */
     public static String sanitize(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }
@@ -81,7 +84,7 @@ public final class ClusterRestorePlan {
     /**
      * Returns whether more is lost than the last minutes.
      *
-     * @param isTimeGiven whether the operator has chosen the moment
+     * @param isTimeGiven whether the operator has chosen the point in time
      */
     public boolean losesMore(boolean isTimeGiven) {
         return entries().stream()
@@ -121,7 +124,7 @@ public final class ClusterRestorePlan {
         return String.join(System.lineSeparator(), lines);
     }
 
-    /** Names the tables that hold the moment back, if the others reach much further. */
+    /** Names the tables that hold the restore time back, if the others reach much further. */
     private Optional<String> laterTimeAdvice() {
         List<PlanEntry> tables =
                 entries().stream()

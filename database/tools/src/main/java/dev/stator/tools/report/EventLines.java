@@ -3,7 +3,7 @@ package dev.stator.tools.report;
 import dev.stator.model.admin.ControlCall.Events;
 import java.util.stream.Collectors;
 
-/** The answer of ListEvents, for people to read: a line for each event. */
+/** Formats the response of ListEvents, one line for each event. */
 public final class EventLines {
     private EventLines() {}
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The answer of ListGroups, for people to read: a line for each group. */
+/** Formats the response of ListGroups, one line for each group. */
 public final class GroupTable {
     private static final String ROW = "%-9s %-30s %-16s %s";
 
@@ -48,7 +48,8 @@ public final class GroupTable {
         } else if (hasProblem) {
             labels.add(member.state().orElseThrow().name().toLowerCase(Locale.ROOT));
         }
-        // One entry is the least that the server says of a member that does not follow the log.
+        // The server reports a lag of at least one entry for any member that does not follow the
+        // log.
         boolean showsLag = member.missingEntries() > (hasProblem ? 1 : 0);
         return member.node()
                 + (labels.isEmpty() ? "" : " (" + String.join(", ", labels) + ")")

@@ -36,10 +36,14 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Sums up the answers of ListNodes and ListGroups. A cluster is healthy where every partition has a
- * leader and three whole replicas that keep up with it; the system group counts as a partition. The
- * scrub must have no open finding, and must not be overdue. An archive must have no loss and no
- * open finding, and must keep up. Either all routers ask for keys, or none.
+ * Derives a cluster's health from the responses of several admin calls, page by page. Problems are
+ * merged by kind and node, so memory does not grow with the partitions.
+ *
+ * <p>A cluster is healthy if every partition, including the system group, has a leader and three
+ * intact replicas that keep up. The scrub must have no open finding, and must not be overdue. An
+ * archive must have no loss and no open finding, and must keep up, as must replication to other
+ * regions. Either all routers require keys, or none. The status is unknown if the only problems are
+ * replicas that could not be checked.
  */
 public final class Health {
     /** The alarms about files without which a node does not start, and what those files hold. */
@@ -50,12 +54,12 @@ public final class Health {
     private static final int REPLICAS = 3;
 
     /**
-     * A report of a leader counts the writes on their way as lag. This is a second of the writes at
-     * which a partition is split, so a member with less catches up at once.
+     * A leader's report counts writes in flight as lag. This is one second of writes at the rate
+     * that splits a partition, so a member with less lag catches up at once.
      */
     private static final int ENTRIES_IN_FLIGHT_MAX = 1_000;
 
-    /** By the number of replicas that are whole, or may be. */
+    /** The problem for each number of replicas that are intact, or may be. */
     private static final List<Kind> SHORTAGES =
             List.of(Kind.NO_WHOLE_REPLICA, Kind.ONE_WHOLE_REPLICA, Kind.TWO_WHOLE_REPLICAS);
 
@@ -64,7 +68,7 @@ public final class Health {
     private final Map<ProblemKey, Problem> problems =
             new TreeMap<>(Comparator.comparing(ProblemKey::kind).thenComparing(ProblemKey::node));
 
-    /** The causes of the replicas that are not whole. */
+    /** The reasons why replicas are not intact. */
     private final Set<Problem> replicaProblems = new HashSet<>();
 
     private final List<String> warnings = new ArrayList<>();
@@ -97,7 +101,7 @@ public final class Health {
                 .forEach(node -> downNodes.add(node.name()));
     }
 
-    /** Begins with the nodes that the control plane has listed; all groups are to follow. */
+    /** Starts from the control plane's list of nodes. The caller then adds all groups. */
     public static Health of(Nodes nodes) {
         Health health = new Health(nodes);
         List<ListedNode> memDs =
@@ -108,9 +112,7 @@ public final class Health {
         return health;
     }
 
-    /**
-     * Returns what can be said from the view of one node, where the control plane does not answer.
-     */
+    /** Returns the health as one node sees it, for when the control plane does not answer. */
     public static Health withoutQuorum(Nodes view) {
         Health health = new Health(view);
         health.addProblem(Kind.NO_QUORUM, "", NodeTable.reachability(view).orElse(""));
@@ -263,7 +265,7 @@ public final class Health {
         addProblem(Kind.NOT_REPLICATED, "", "its state cannot be read: " + cause);
     }
 
-    /** Adds a line that leaves the verdict as it is. */
+    /** Adds a warning, which does not change the status. */
     public void warn(String line) {
         warnings.add(line);
     }
@@ -285,7 +287,7 @@ public final class Health {
         invalidFiles.forEach(this::warn);
     }
 
-    /** Returns the remarks on nodes that would not come back from a restart. */
+    /** Returns the warnings about nodes that would not come back from a restart. */
     public List<String> invalidFiles() {
         return invalidFiles;
     }
@@ -294,7 +296,7 @@ public final class Health {
         return downNodes.isEmpty();
     }
 
-    /** Returns the end of a healthy cluster's line; empty before the scrub has anything to say. */
+    /** Returns the end of a healthy cluster's line; empty before the scrub has any result. */
     private String scrubSummary() {
         if (oldestSeconds.isEmpty() && findings == 0) {
             return "";
@@ -328,8 +330,8 @@ public final class Health {
     }
 
     /**
-     * Below feature level 9 there are only reports, which can show a flaw but not that there is
-     * none.
+     * Judges a replica by its leader's report, the only source below feature level 9. It can show
+     * lag, but cannot show that a replica is intact.
      */
     private static Kind problemByReport(Replica member) {
         return member.missingEntries() > ENTRIES_IN_FLIGHT_MAX ? Kind.BEHIND : Kind.UNKNOWN;
@@ -362,8 +364,8 @@ public final class Health {
     }
 
     /**
-     * Takes lost backups and windows out of the verdict, with the findings that stay open for them.
-     * No wait ends those.
+     * Takes lost backups and recovery windows out of the verdict, with the findings that stay open
+     * for them. Waiting does not resolve them.
      *
      * @return the lines of these problems
      */

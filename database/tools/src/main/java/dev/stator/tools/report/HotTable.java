@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The answer of DescribeCapacity, for people to read. */
+/** Formats the response of DescribeCapacity as text. */
 public final class HotTable {
     private static final String ROW = "%-12s  %-30s %-6s %10s %11s %9s %10s  %s";
 
-    /** Characters that a terminal would obey, or that change the order of a line. */
+    /** Characters that a terminal would interpret, or that change the order of a line. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     private final List<String> lines = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The answer of ListJobs, for people to read: a line for each job. */
+/** Formats the response of ListJobs, one line for each job. */
 public record JobTable(List<Job> jobs) {
     private static final String ROW = "%-6s %-9s %-20s %5s %12s %10s  %s";
     private static final double MIB = 1 << 20;

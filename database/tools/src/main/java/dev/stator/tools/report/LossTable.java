@@ -25,7 +25,7 @@ public record LossTable(Losses losses, boolean isArchiveOpen) {
                 .orElse(NONE);
     }
 
-    /** Counts the lost backups and windows, also those that are not listed. */
+    /** Counts the lost backups and recovery windows, also those that are not listed. */
     public long count() {
         return losses.lostBackups() + losses.lostWindows();
     }

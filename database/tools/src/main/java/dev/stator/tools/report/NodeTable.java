@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The answer of ListNodes, for people to read. */
+/** Formats the response of ListNodes as text. */
 public final class NodeTable {
     /** The word for the state that JSON calls AWAY. */
     static final String DOWN = "down";
@@ -48,7 +48,10 @@ public final class NodeTable {
         return String.join(System.lineSeparator(), lines);
     }
 
-    /** Says in one clause whom the asked node hears, where the control plane was not asked. */
+    /**
+     * Describes which nodes the called node can reach; empty if the list came from the control
+     * plane.
+     */
     static Optional<String> reachability(Nodes page) {
         return page.heardBy().map(self -> reachability(self, page.nodes()));
     }

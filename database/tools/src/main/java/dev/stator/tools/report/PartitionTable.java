@@ -19,7 +19,7 @@ public final class PartitionTable {
     private static final String PARTITION_ROW = "%-30s %-9s %-17s %-12s %10s %12s %8s %8s  %s";
     private static final String TABLE_ROW = "%-30s %10s %10s %12s %8s %8s %4s %9s";
 
-    /** Of a key, in hexadecimal digits: its hash. */
+    /** The hexadecimal digits of a key that are shown. They are its hash. */
     private static final int SHOWN_DIGITS = 16;
 
     /** A column of the list of tables: its name in JSON, and what it sums up. */
@@ -45,7 +45,10 @@ public final class PartitionTable {
         }
     }
 
-    /** By name, a space and account. Only the key has them, since there may be 250,000 tables. */
+    /**
+     * The totals, keyed by name, a space and account. The values do not repeat these, since there
+     * may be 250,000 tables.
+     */
     private final Map<String, TableTotals> tables = new TreeMap<>();
 
     private final RowBuffer rows;

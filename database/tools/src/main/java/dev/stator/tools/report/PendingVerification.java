@@ -16,7 +16,9 @@ public record PendingVerification(ReplicatedTable before, long request) {
         return among(tables).filter(table -> table.verifiedRequest() >= request).isPresent();
     }
 
-    /** Returns whether it waits for something that does not work. */
+    /**
+     * Returns whether it cannot finish because the table is gone or its replication does not work.
+     */
     public boolean isBlocked(List<ReplicatedTable> tables) {
         return !isDone(tables)
                 && among(tables)

@@ -9,23 +9,21 @@ import tools.jackson.core.JsonGenerator;
 
 /** One thing that is wrong with a cluster, and the partitions that it concerns. */
 public final class Problem {
-    /** Of groups and of tables; the others are counted. */
+    /** The most groups and tables that a message names. The others are only counted. */
     private static final int NAMED_MAX = 10;
 
     /** What to do about a kind of problem. */
     public sealed interface Remedy {}
 
-    /**
-     * It is the fault that the alarm of this title reports, and shares that entry of the manual.
-     */
+    /** Refers to the manual's entry for the alarm that reports the same fault. */
     public record SameAs(String alarm) implements Remedy {}
 
     /** A text in Markdown, whose links start at {@code docs/reference}. */
     public record Action(String text) implements Remedy {}
 
     /**
-     * The worst first. Each has its line, whose argument is the name of a node, and then what the
-     * manual says of it.
+     * The kinds of problems, the worst first. Each has a message, whose format argument is a node's
+     * name, and a meaning and a remedy for the manual.
      */
     public enum Kind {
         NO_QUORUM(
@@ -181,7 +179,7 @@ public final class Problem {
     private final String detail;
     private final List<String> groups = new ArrayList<>();
 
-    /** The first by name, and one more, which shows that there are others. */
+    /** The first tables by name, plus one that shows whether there are more. */
     private final NavigableSet<String> tables = new TreeSet<>();
 
     private long partitions;

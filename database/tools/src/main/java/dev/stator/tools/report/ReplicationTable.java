@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The answers of ListReplication, for people to read: a line for each table and other region. */
+/** Formats the responses of ListReplication, one line for each table and remote region. */
 public record ReplicationTable(Replication answer) {
     private static final String ROW = "%-30s %-15s %-12s %10s %8s %-20s %5s %-20s %8s %-20s %7s";
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The groups and findings of ListScrubs, for people to read. */
+/** Formats the groups and findings of ListScrubs as text. */
 final class ScrubLines {
     private ScrubLines() {}
 
@@ -18,7 +18,9 @@ final class ScrubLines {
                 + (status.overdue() ? ", overdue" : "");
     }
 
-    /** Says what the last pass has compared, what it has left out, and how far the next one is. */
+    /**
+     * Describes what the last pass has compared, what it has left out, and how far the next one is.
+     */
     static String coverage(ScrubbedGroup group) {
         List<String> parts = new ArrayList<>();
         group.lastPass().ifPresent(last -> addCoverage(last, parts));

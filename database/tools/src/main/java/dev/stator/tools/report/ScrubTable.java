@@ -33,9 +33,9 @@ public final class ScrubTable {
     private boolean isOn;
 
     /**
-     * @param rows loses the rows of an earlier listing
-     * @param table leaves out the nodes' files, and all groups but those of this table and its
-     *     indexes
+     * @param rows is cleared first
+     * @param table if present, only the groups of this table and its indexes are listed, and no
+     *     files of nodes
      */
     public ScrubTable(RowBuffer rows, Optional<String> table) throws IOException {
         this.rows = rows;
@@ -78,7 +78,7 @@ public final class ScrubTable {
         }
     }
 
-    /** Follows the last page. */
+    /** Adds the archive's state, after the last page. */
     public void addArchive(Archive answer) {
         archive =
                 ScrubbedArchive.of(answer)
@@ -100,7 +100,7 @@ public final class ScrubTable {
         return archive;
     }
 
-    /** Counts the lost backups and windows of the listed tables. */
+    /** Counts the lost backups and recovery windows of the listed tables. */
     long lost() {
         return lost;
     }

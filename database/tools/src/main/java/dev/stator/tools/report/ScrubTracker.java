@@ -18,8 +18,12 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * Follows the passes that an operator has asked for. Only a pass counts that began after its group
- * was first listed.
+ * Tracks the scrub of {@code stator admin scrub --now} across repeated listings.
+ *
+ * <p>A pass that was already running may have missed recent damage. So only a pass counts that
+ * began after its group was first listed, and each listing requests the passes that are still
+ * missing. The scrub is done when every group has ended such a pass, and the checks of the nodes'
+ * files and the archive's objects are over.
  */
 public final class ScrubTracker {
     /** The number of each group's last pass when it was first listed. */
@@ -47,7 +51,7 @@ public final class ScrubTracker {
         private long notVerified;
         private long withFindings;
 
-        /** A hash of how far the passes are that have not ended. */
+        /** A hash of the positions of the unfinished passes. It changes when one advances. */
         private long progress;
 
         /** For each page, the groups that have answered once and lack their pass. */
@@ -71,7 +75,7 @@ public final class ScrubTracker {
                 .iterator();
     }
 
-    /** Counts a page of the listing that is under way. */
+    /** Counts a page of the current listing. */
     public void count(List<ScrubbedGroup> page, GroupCounts into) {
         LongStream.Builder awaited = LongStream.builder();
         for (ScrubbedGroup group : page) {
@@ -106,14 +110,14 @@ public final class ScrubTracker {
         return asksForFiles;
     }
 
-    /** Returns whether the archivist is to be asked for a check of its objects. */
+    /** Returns whether the archiver is to be asked for a check of its objects. */
     public boolean asksForObjects() {
         return objects.needsRequest();
     }
 
     /**
-     * Takes the listing that has answered the present wishes, and returns whether anything has
-     * moved.
+     * Applies the listing that answered the current requests, and returns whether there was
+     * progress.
      */
     public boolean update(ScrubTable listing, GroupCounts counted) {
         boolean hasMoved = counted.progress != counts.progress;

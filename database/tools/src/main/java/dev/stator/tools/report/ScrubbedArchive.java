@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What an answer of DescribeArchive says of the check of the archive's objects. */
+/** The state of the check of the archive's objects, from a response of DescribeArchive. */
 record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
     /** The members of the answer that the scrub's JSON repeats. */
     private static final List<String> SHOWN = List.of("State", "Checked", "Checking", "Error");
@@ -33,7 +33,7 @@ record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
                         .toList());
     }
 
-    /** Returns the time of the answer on the archivist's clock. */
+    /** Returns the time of the answer on the archiver's clock. */
     Instant now() {
         return archive.now().orElseThrow();
     }
@@ -42,7 +42,7 @@ record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
         return archive.checking();
     }
 
-    /** Returns whether the archivist has its manifest, and the object store answers. */
+    /** Returns whether the archiver has its manifest, and the object store answers. */
     boolean works() {
         return archive.state() == ArchiveState.OPEN && archive.error().isEmpty();
     }
@@ -52,8 +52,8 @@ record ScrubbedArchive(Archive archive, List<ArchiveFinding> findings) {
     }
 
     /**
-     * Keeps the findings that are open or new. A contradiction is the late echo of a partition's
-     * own finding, so it counts only while it is open.
+     * Keeps the findings that are open or new. A contradiction is a delayed duplicate of a
+     * partition's own finding, so it counts only while it is open.
      */
     ScrubbedArchive since(Instant time) {
         return new ScrubbedArchive(

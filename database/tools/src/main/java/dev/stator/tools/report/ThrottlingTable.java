@@ -5,7 +5,7 @@ import dev.stator.model.admin.CapacityCall.UnitQuotas;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The answer of ConfigureThrottling, for people to read. */
+/** Formats the response of ConfigureThrottling as text. */
 public final class ThrottlingTable {
     private static final String ROW = "%-12s %11s %11s %13s %13s";
 

@@ -1,4 +1,4 @@
-/** What a bench run found, for people and for programs. */
+/** Evaluates and formats the results of benchmarks and admin calls, as text and as JSON. */
 @NullMarked
 package dev.stator.tools.report;
 

@@ -41,10 +41,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Fills a bundle with what a cluster tells before a deadline. Each part is asked for at all
- * endpoints at once, and the first answer counts. Where a part is one node's view of the others,
- * the answer with the most answering nodes counts, since an isolated node may be the fastest. It
- * makes no call that answers with keys: those for partitions, heat, capacity, scrubs and jobs do.
+ * Fills a bundle with what a cluster reports before a deadline.
+ *
+ * <p>Each part is requested from all endpoints at once, and the first answer counts. Where a part
+ * is one node's view of the others, the answer with the most answering nodes counts, since an
+ * isolated node may be the fastest.
+ *
+ * <p>It avoids the calls whose responses contain item keys: those for partitions, heat, capacity,
+ * scrubs and jobs.
  */
 public final class BundleCollector {
     private static final int NODES_AT_ONCE = 8;
@@ -52,7 +56,10 @@ public final class BundleCollector {
     private static final int REASON_LENGTH_MAX = 300;
     private static final long DAY_SECONDS = 86_400;
 
-    /** After the first answer. A node waits 2 s for one that is silent. */
+    /**
+     * How long to wait for further views after the first. A node itself waits 2 s for an
+     * unresponsive one.
+     */
     private static final long OTHER_VIEWS_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private interface PartQuery<T> {
@@ -64,7 +71,7 @@ public final class BundleCollector {
     private final Duration timeout;
     private final long deadlineNanos;
 
-    /** Nobody waits for its end, since a call may hang beyond the deadline. */
+    /** Its termination is never awaited, since a call may hang beyond the deadline. */
     private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
 
     /**
@@ -258,7 +265,10 @@ public final class BundleCollector {
         return diagnostics;
     }
 
-    /** Each call waits in the node for a while. */
+    /**
+     * Polls for a node's metrics. No pause is needed, since each call blocks in the node for a
+     * while.
+     */
     private static String awaitMetrics(AdminClient client, String node)
             throws IOException, InterruptedException {
         for (int i = 0; i < TRIES_FOR_METRICS; i++) {
@@ -319,7 +329,10 @@ public final class BundleCollector {
         return answers;
     }
 
-    /** The further lines of a refused signature quote the request, with its session token. */
+    /**
+     * Returns the first line of a failure. In a signature error, the later lines quote the request
+     * with its session token.
+     */
     private static String reasonOf(Throwable failure) {
         if (failure instanceof UnsupportedCallException) {
             return "the server's version or feature level lacks this call";

@@ -14,7 +14,7 @@ import java.util.zip.ZipOutputStream;
 
 /** The zip file of a bug report. All text passes {@link #redact}. Any thread may add to it. */
 public final class SupportBundle implements AutoCloseable {
-    /** Of a URL only the scheme, the host and the port are certainly no secrets. */
+    /** Matches a URL. Only its scheme, host and port are kept, since the rest may be secret. */
     private static final Pattern URL =
             Pattern.compile("(?i)(https?://)(?:[^\\s/\"\\\\]*@)?([^\\s/?#\"\\\\]*)[^\\s\"\\\\]*");
 

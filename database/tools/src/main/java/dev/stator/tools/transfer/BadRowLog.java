@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells of bad rows, and writes them to a file as they are, so that they can be mended there and
- * imported with the same flags. Guarded by the ledger that calls it.
+ * Reports bad rows, and copies them unchanged to a file, where they can be corrected and imported
+ * with the same flags. Guarded by the lock of the {@link ImportTracker}.
  */
 final class BadRowLog implements AutoCloseable {
     private final Consumer<BadRow> listener;
@@ -32,14 +32,13 @@ final class BadRowLog implements AutoCloseable {
     /** Whether the file needs a byte-order mark to override the encoding of the flag. */
     private final boolean needsBom;
 
-    /** The heading above the last row; null after resuming, when it is not known. */
+    /** The header above the last row; null after resuming, when it is not known. */
     private byte @Nullable [] header;
 
     /**
-     * @param path null to only tell
-     * @param sizeBytes what an earlier run has left there that counts; the rest is cut off
-     * @param encoding that the files are read in; null where it is recognised
-     * @param inputs the files
+     * @param path null to report rows without saving them
+     * @param sizeBytes the file's length at the last checkpoint; the rest is truncated
+     * @param encoding that of the input files; null if it is detected
      */
     BadRowLog(
             @Nullable Path path,
@@ -58,7 +57,10 @@ final class BadRowLog implements AutoCloseable {
         }
     }
 
-    /** Whether all rows can be written in an encoding. A marked file may have any character. */
+    /**
+     * Whether all rows can be written in an encoding. A file with a byte-order mark may have any
+     * character.
+     */
     private static boolean suits(Charset encoding, List<Path> inputs) throws IOException {
         for (Path input : inputs) {
             if (Files.isRegularFile(input) && TextFile.hasByteOrderMark(input)) {
@@ -77,7 +79,7 @@ final class BadRowLog implements AutoCloseable {
     }
 
     /**
-     * @param text in UTF-8; null where the fault is that something is missing
+     * @param text in UTF-8; null if the error has no text, as at the end of a truncated file
      */
     void add(BadRow row, @Nullable InputStream text) throws IOException {
         listener.accept(row);

@@ -20,13 +20,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of some keys, in batches, one after the other. What the server leaves unprocessed
- * goes with the next batch; a row with the same key that has come meanwhile takes its place. Where
- * a batch is refused for what is in it, its rows go one by one, so that only the bad ones stay out;
- * the row that a bad one has replaced is written after all.
+ * Writes the rows of a share of the keys with BatchWriteItem, one batch at a time, so that the last
+ * valid row of each key wins.
+ *
+ * <p>A batch has at most one row for a key. Unprocessed rows stay for the next batch, unless a
+ * newer row with the same key replaces them. If the server rejects a batch for its content, the
+ * rows are sent singly, so that only the bad ones are left out. A row that a bad one had replaced
+ * is then written after all.
  */
 final class BatchWriter {
-    /** What BatchWriteItem takes. */
+    /** The limit of BatchWriteItem. */
     static final int ROWS_MAX = 25;
 
     /** A batch may have 16 MB; more than this gains nothing. */
@@ -65,7 +68,7 @@ final class BatchWriter {
         head = ("{\"RequestItems\":{\"" + table.table() + "\":[").getBytes(UTF_8);
     }
 
-    /** Waits until there is room. */
+    /** Queues a row, and blocks while the queue is full. */
     void put(ImportRow row) throws InterruptedException {
         queue.put(row);
     }
@@ -100,7 +103,7 @@ final class BatchWriter {
         batchUnits += row.writeUnits();
     }
 
-    /** A row of the batch is in the table. */
+    /** Counts a written row as done, together with the rows that it replaced. */
     private void complete(ImportRow row) {
         subtract(row);
         List<ImportRow> older = replaced.remove(row.key());

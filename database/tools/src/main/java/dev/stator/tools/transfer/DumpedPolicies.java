@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings back the policies of a recovered table and of its stream, so that no client that they deny
+ * Restores the policies of a recovered table and of its stream, so that no client that they deny
  * can read in between. The table's own policy may deny the load, so it comes last.
  *
  * <pre>
  * created   with the lock: a policy that denies all but the loader's calls
- * loaded    the stream is enabled, and gets its tags and policy before anybody can write
+ * loaded    the stream is enabled, and gets its tags and policy before any client can write
  * open      the table's own policy replaces the lock
  * </pre>
  *
@@ -48,7 +48,10 @@ final class DumpedPolicies {
         this.progress = progress;
     }
 
-    /** An identity's Deny may depend on the tags of the stream. */
+    /**
+     * Returns whether a policy denies anything, or the stream has tags, on which an identity's Deny
+     * may depend.
+     */
     boolean needsLock() {
         String policies = Documents.text(table, POLICY) + Documents.text(stream, POLICY);
         return policies.toLowerCase(Locale.ROOT).contains("deny")
@@ -62,7 +65,7 @@ final class DumpedPolicies {
         }
     }
 
-    /** Tells whom the lock keeps out. A node of an earlier release ignores OnlyForCaller. */
+    /** Reports whom the lock keeps out. A node of an earlier release ignores OnlyForCaller. */
     void reportLock(String tableArn, RetryingClient client)
             throws RefusedException, ImportExportException, InterruptedException {
         String policy = needsLock() ? currentPolicy(tableArn, client) : "";
@@ -149,7 +152,10 @@ final class DumpedPolicies {
         }
     }
 
-    /** The restored policy may deny the retry of the call that has put it. The lock never does. */
+    /**
+     * Fails unless the refusal comes from the restored policy, which may deny the retry of the call
+     * that put it. The lock never denies that call.
+     */
     private void failUnlessInForce(RefusedException refusal, String what)
             throws ImportExportException {
         if (!refusal.isPolicyDenial()) {

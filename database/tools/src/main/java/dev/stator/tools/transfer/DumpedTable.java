@@ -36,7 +36,7 @@ final class DumpedTable {
     private static final String SSE = "SSESpecification";
     private static final int KEY_ID_CHARS_MAX = 2_048;
 
-    /** It would slow the load. */
+    /** This tag is set after the load, which it would slow. */
     private static final String THROTTLING_TAG = "stator:throttling";
 
     private final String name;
@@ -106,7 +106,10 @@ final class DumpedTable {
         return encode(request);
     }
 
-    /** A stored table may have a key whose name is refused. That must not stop the load. */
+    /**
+     * Returns whether the stored KMS key id is longer than CreateTable accepts. That must not stop
+     * the load.
+     */
     private boolean hasOverlongKey() {
         AttributeValue sse = Documents.member(definition, SSE);
         return sse != null && Documents.text(sse, "KMSMasterKeyId").length() > KEY_ID_CHARS_MAX;
@@ -128,8 +131,8 @@ final class DumpedTable {
     }
 
     /**
-     * Sets all else but the table's policy, and waits for the backfill of each index. It may be
-     * repeated.
+     * Sets all else but the table's policy, and waits for the backfill of each index. It is
+     * idempotent.
      *
      * @return the settings that the server has refused
      */
@@ -141,7 +144,8 @@ final class DumpedTable {
                 run(step, client);
             }
             policies.protectStream(awaitActive(client), client);
-            // Expired items would reach a stream that has no policy yet.
+            // Time to live comes last: otherwise expired items would reach a stream that has no
+            // policy yet.
             String expiry = "TimeToLiveSpecification";
             if (Documents.member(definition, expiry) != null) {
                 run(
@@ -187,7 +191,8 @@ final class DumpedTable {
         tagging.put("Tags", new AttributeValue.L(Documents.elements(definition, "Tags")));
         tagging.put("ResourceArn", new AttributeValue.S(arn));
         steps.add(new SettingUpdate("Tags", "TagResource", tagging, _ -> false));
-        steps.add(unlessDescribed("StreamSpecification")); // Its policy follows at once.
+        // The stream is last, so that its policy follows at once.
+        steps.add(unlessDescribed("StreamSpecification"));
         steps.removeIf(step ->
                 !indexes.contains(step) && Documents.member(definition, step.setting()) == null);
         return steps;

@@ -44,7 +44,7 @@ public final class Export {
     /** What an export has done, and what it has cost. */
     public record Result(long items, double readUnits, String where) {}
 
-    /** Runs it, or goes on with one that was interrupted. */
+    /** Runs the export, or resumes an interrupted one. */
     public Result run() throws IOException, InterruptedException, ImportExportException {
         ImportPlan.Destination from = plan.source();
         try (ClientLoop loop = new ClientLoop(from.caBundle())) {
@@ -78,7 +78,10 @@ public final class Export {
         }
     }
 
-    /** An export that goes on keeps its segments, whatever the number of connections is. */
+    /**
+     * Scans all segments in parallel. A resumed export keeps its segments, whatever the number of
+     * connections.
+     */
     private void scan(ServerAccess server, ExportTarget target, ExportState begin)
             throws IOException, InterruptedException, ImportExportException {
         int segments = begin.positions().size();

@@ -22,7 +22,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.GZIPOutputStream;
 import tools.jackson.core.JsonGenerator;
 
-/** Makes JSON Lines of pages, and the other formats of a file of such pages. */
+/**
+ * Encodes Scan pages as JSON Lines, and converts a file of such pages to the other export formats.
+ */
 final class ExportFormats {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -58,8 +60,8 @@ final class ExportFormats {
     }
 
     /**
-     * Returns a member of a gzip file. Such a file may be cut behind each member, and be added to
-     * (RFC 1952).
+     * Compresses lines as one gzip member. A gzip file can be truncated after any member, and
+     * appended to (RFC 1952).
      */
     static byte[] compressed(byte[] lines) throws IOException {
         ByteArrayOutputStream member = new ByteArrayOutputStream();
@@ -73,7 +75,7 @@ final class ExportFormats {
         return new BufferedInputStream(new GzipStream(Files.newInputStream(pages)), BUFFER_BYTES);
     }
 
-    /** Shows the columns of a table of text the items in a file of compressed pages. */
+    /** Collects the CSV columns of all items in a file of compressed pages. */
     static void collectColumns(Path pages, CsvColumns columns) throws IOException {
         try (JsonLinesReader items =
                 new JsonLinesReader(decompressed(pages), pages.toString(), TypeOverrides.NONE)) {
@@ -85,7 +87,7 @@ final class ExportFormats {
         }
     }
 
-    /** Writes a table of text, whose columns have seen all items. */
+    /** Converts a file of compressed pages to CSV. The columns must cover all its items. */
     static void writeCsv(Path pages, CsvColumns columns, char separator, OutputStream out)
             throws IOException {
         try (JsonLinesReader items =
@@ -101,7 +103,7 @@ final class ExportFormats {
     }
 
     /**
-     * Writes the folder that the service's export makes, of compressed pages of wrapped items, and
+     * Converts compressed pages of wrapped items to a folder in DynamoDB's export layout, and
      * returns it.
      */
     static Path writeFolder(Path pages, Path parent, TableKeys table, Instant began)

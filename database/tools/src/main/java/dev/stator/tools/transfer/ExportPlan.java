@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param output a file, or a folder for {@link OutputFormat#SERVICE}; null for the standard output
  * @param unitsPerSecond read units at most; infinite for as many as the server gives
- * @param restart begins anew, whatever an interrupted export has left
+ * @param restart whether to ignore an interrupted export
  */
 public record ExportPlan(
         String table,
@@ -20,11 +20,11 @@ public record ExportPlan(
         ImportPlan.Destination source) {
     /** How items are written. */
     public enum OutputFormat {
-        /** An item with its types on each line. */
+        /** One item in DynamoDB JSON on each line. */
         JSONL,
         CSV,
         TSV,
-        /** The folder that the service's own export makes. */
+        /** The folder layout of DynamoDB's export to S3. */
         SERVICE
     }
 }

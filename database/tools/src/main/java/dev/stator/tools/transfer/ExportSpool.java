@@ -14,15 +14,17 @@ import java.util.function.Consumer;
 
 /**
  * The file that takes the pages of an export as they come, and beside it the {@link ExportState}
- * from which an interrupted export goes on. A page is synced before the state that counts it is
- * written, and whatever lies behind the counted bytes is cut off. So each item is in the file once,
- * however the export was interrupted.
+ * from which an interrupted export resumes. A page is synced before the state that counts it is
+ * written, and a resumed export truncates the file to the counted bytes. So each item is in the
+ * file once, however the export was interrupted.
  *
  * <p>It writes through a RandomAccessFile, since the interruption of one thread would close a
  * channel for all.
  */
 final class ExportSpool implements AutoCloseable {
-    /** An export that runs each day is not to take up the items of the day before. */
+    /**
+     * An older export is not resumed, so that a daily export never reuses the previous day's items.
+     */
     private static final Duration PAUSE_MAX = Duration.ofHours(12);
 
     private final Path path;
@@ -55,8 +57,7 @@ final class ExportSpool implements AutoCloseable {
     }
 
     /**
-     * Returns the state to go on from: that of an interrupted export of the same subject, or the
-     * first one.
+     * Returns the state of an interrupted export of the same subject, or else the initial state.
      */
     ExportState begin(ExportState first, boolean restart, Consumer<String> notes)
             throws IOException {
@@ -98,7 +99,7 @@ final class ExportSpool implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Appends a page, and notes the state after it. */
+    /** Appends a page, and saves the state after it. */
     void append(byte[] page, ExportState after) throws IOException {
         file.seek(after.bytes() - page.length);
         file.write(page);

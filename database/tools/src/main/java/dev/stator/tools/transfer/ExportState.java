@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How far an export has come. As a file:
+ * The checkpoint of an export. As a file:
  *
  * <pre>
  * stator export 1
@@ -20,7 +20,7 @@ import java.util.Optional;
  * </pre>
  *
  * @param subject one line that says what is exported, and how
- * @param bytes of the file that holds the items; what lies behind them is not counted
+ * @param bytes of the file that holds the items; what lies after them is not counted
  * @param halfUnits twice the read units
  * @param positions of each segment: {@link #AT_START}, {@link #AT_END}, or its LastEvaluatedKey as
  *     JSON
@@ -69,7 +69,7 @@ record ExportState(
                 .getBytes(UTF_8);
     }
 
-    /** Returns nothing for a file that is not whole. */
+    /** Parses a state file; empty if it is incomplete or damaged. */
     static Optional<ExportState> decode(byte[] file) {
         List<String> lines = new String(file, UTF_8).lines().toList();
         if (lines.size() < 5

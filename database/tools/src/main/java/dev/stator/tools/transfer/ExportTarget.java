@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where exported items go. JSON Lines for the standard output go there at once. All other pages go
- * into an {@link ExportSpool}, which becomes the output or is converted into it once it is whole.
- * Safe for several threads.
+ * into an {@link ExportSpool}, which becomes the output or is converted into it once it is
+ * complete. Safe for several threads.
  */
 final class ExportTarget implements AutoCloseable {
     private static final String STANDARD_OUTPUT = "the standard output";
@@ -29,12 +29,12 @@ final class ExportTarget implements AutoCloseable {
     private final OutputStream standardOutput;
     private final @Nullable ExportSpool spool;
 
-    /** The columns of a table of text are known only once all items are. */
+    /** The CSV columns, which are final only after the last item. */
     private final CsvColumns columns;
 
     private ExportState state;
 
-    /** Whether the same command can go on with what is in the spool. */
+    /** Whether the same command can resume from what is in the spool. */
     private boolean isWorthKeeping;
 
     /** Whether the same command would fail again. */
@@ -78,8 +78,7 @@ final class ExportTarget implements AutoCloseable {
     }
 
     /**
-     * Takes up what an interrupted export has left, if that is wanted. Returns where the segments
-     * begin.
+     * Resumes an interrupted export, unless the plan restarts. Returns where the segments begin.
      */
     synchronized ExportState begin(Consumer<String> notes) throws IOException {
         if (spool != null) {
@@ -147,7 +146,7 @@ final class ExportTarget implements AutoCloseable {
         return spool != null && isWorthKeeping ? Optional.of(spool.path()) : Optional.empty();
     }
 
-    /** Makes the output of all pages, and returns where it is. */
+    /** Builds the output from all pages, and returns where it is. */
     synchronized String finish() throws IOException {
         String where = spool == null ? STANDARD_OUTPUT : convert(spool.path());
         standardOutput.flush();

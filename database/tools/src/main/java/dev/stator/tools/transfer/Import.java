@@ -26,7 +26,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An import from the beginning, or from where one was interrupted, to the end. */
+/**
+ * Imports files into a table, from the beginning or from the checkpoint of an interrupted run.
+ *
+ * <p>This class opens the files and finds or creates the table; {@link ImportPipeline} writes the
+ * records. Once a second it saves the number of finished records in the {@link ImportState}. A
+ * resumed run skips that many, so a record may be written twice but is never missed.
+ */
 public final class Import {
     private static final int IN_FLIGHT_BYTES_MAX = 32 << 20;
     private static final long TICK_MILLIS = 200;
@@ -67,7 +73,7 @@ public final class Import {
         }
     }
 
-    /** Runs it. */
+    /** Runs the import, or resumes an interrupted one. */
     public Result run() throws IOException, InterruptedException, ImportExportException {
         Optional<DumpedTable> dumped =
                 plan.creates() ? Optional.of(DumpedTable.of(plan, progress)) : Optional.empty();
@@ -183,12 +189,12 @@ public final class Import {
         return files;
     }
 
-    /** The table may be given by its ARN. */
+    /** Returns the table's name, also if it was given as an ARN. */
     private String tableName() {
         return plan.table().substring(plan.table().lastIndexOf('/') + 1);
     }
 
-    /** What is under way takes several times its size in the file. */
+    /** Bounds the input bytes in flight. They take several times their size on the heap. */
     private static int inFlightBytesMax() {
         return (int) Math.min(IN_FLIGHT_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
     }
@@ -290,7 +296,10 @@ public final class Import {
                 .collect(Collectors.toSet());
     }
 
-    /** A file without rows makes an empty table; one of bad rows only may have another key. */
+    /**
+     * Creates the table also for input without rows. If all rows were bad, the key may be wrong, so
+     * no table is created.
+     */
     private void createIfNoBadRows(@Nullable NewTable toCreate, Totals totals)
             throws ImportExportException, InterruptedException {
         if (toCreate != null && totals.bad() == 0) {
@@ -300,7 +309,10 @@ public final class Import {
         }
     }
 
-    /** The state is noted before the table is created. It shows later runs that it is theirs. */
+    /**
+     * Creates a recovered table. The state file is written first, so that a later run knows that
+     * the table belongs to this import.
+     */
     private ImportTarget create(DumpedTable dumped, ServerAccess server, ImportState state)
             throws IOException, InterruptedException, ImportExportException {
         Optional<Totals> before = state.read();

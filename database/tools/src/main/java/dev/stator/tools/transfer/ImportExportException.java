@@ -1,6 +1,6 @@
 package dev.stator.tools.transfer;
 
-/** Why a transfer cannot go on, in words for the person who started it. */
+/** Thrown if an import, export or tail cannot continue. The message is for the user. */
 public final class ImportExportException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,17 +1,17 @@
 package dev.stator.tools.transfer;
 
-/** Hears how an import or an export goes. Called by several threads. */
+/** Receives the progress of an import or export. Called by several threads. */
 public interface ImportExportProgress {
-    /** A row will not be in the table. */
+    /** Reports a rejected row. */
     void bad(BadRow row);
 
-    /** Something that a person may want to know. */
+    /** Reports a message for the user. */
     void note(String text);
 
     /**
-     * Called again and again.
+     * Is called periodically.
      *
-     * @param fraction how much of the input has been read, from 0 to 1; NaN if nobody knows
+     * @param fraction how much of the input has been read, from 0 to 1; NaN if it is unknown
      * @param records how many are done
      */
     void update(double fraction, long records);

@@ -15,7 +15,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The writing half of an import: takes records in their order and brings them into a table. */
+/**
+ * Parses and writes an import's records in parallel, while keeping the order of rows with the same
+ * key.
+ *
+ * <p>The caller's thread groups records into chunks, which a pool parses. One thread takes the
+ * parsed chunks in input order, and hands each row to the {@link BatchWriter} for its key's hash.
+ * The first failure of any thread is rethrown to the caller.
+ */
 final class ImportPipeline implements AutoCloseable {
     private static final int CHUNK_RECORDS = 200;
     private static final int CHUNK_BYTES = 256 << 10;
@@ -73,7 +80,7 @@ final class ImportPipeline implements AutoCloseable {
         });
     }
 
-    /** Writes all records of a file; returns while the last ones are under way. */
+    /** Writes all records of a file; returns while the last ones are in flight. */
     void write(RecordReader reader)
             throws IOException, InterruptedException, ImportExportException {
         List<ItemRecord> records = new ArrayList<>();
@@ -116,7 +123,7 @@ final class ImportPipeline implements AutoCloseable {
                         parserThreads));
     }
 
-    /** Hands rows to lanes, in the order of the input. */
+    /** Hands rows to the writers, in the order of the input. */
     private void distribute()
             throws InterruptedException, ExecutionException, ImportExportException {
         while (true) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What to import into which table.
  *
  * @param files files, and folders of files
- * @param key makes the table, if it is not there; null if it must be
+ * @param key the key with which a missing table is created; null if the table must exist
  * @param creates whether the table is created as its folder defines it, see {@link DumpedTable}
  */
 public record ImportPlan(
@@ -27,7 +27,7 @@ public record ImportPlan(
         ReadOptions readOptions,
         Destination destination,
         RunOptions runOptions) {
-    /** How files are to be taken; whatever is null or empty is recognised. */
+    /** How the files are parsed. Whatever is null or empty is detected. */
     public record ReadOptions(
             @Nullable Format format,
             @Nullable Charset encoding,
@@ -46,13 +46,13 @@ public record ImportPlan(
             Endpoint endpoint, Credentials credentials, @Nullable Path caBundle, int connections) {}
 
     /**
-     * How it goes on its way.
+     * The rate limit, and the files that an import writes.
      *
-     * @param unitsPerSecond write units at most; infinite for as many as the server takes
-     * @param state where to note how far it has come
-     * @param keepsState whether that note outlasts the import
-     * @param restart begins anew, whatever is noted
-     * @param badRows takes the records that are refused, as they are; null to only tell of them
+     * @param unitsPerSecond the most write units; infinite for no limit
+     * @param state the checkpoint file
+     * @param keepsState whether that file stays after the import
+     * @param restart whether to ignore an existing checkpoint
+     * @param badRows the file for rejected records; null to only report them
      */
     public record RunOptions(
             double unitsPerSecond,

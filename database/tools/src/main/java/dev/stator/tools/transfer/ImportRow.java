@@ -4,7 +4,7 @@ import dev.stator.interchange.ItemRecord;
 import dev.stator.model.key.PlacementKey;
 
 /**
- * A record that was understood.
+ * A parsed and validated record.
  *
  * @param request as an element of a BatchWriteItem request
  * @param writeUnits what it costs at least, without indexes

@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Notes on disk how far an import has come, for one that begins again after it was interrupted,
- * however hard. All records before that point are in the table; some behind it may be, and are
- * written again.
+ * The checkpoint from which an import resumes, even after its process was killed. All records
+ * before it are in the table; some after it may be, and are written again.
  *
  * <pre>
  * stator import 1
@@ -46,7 +45,7 @@ final class ImportState {
         this.files = lines.toString();
     }
 
-    /** What an interrupted import of the very same files has noted. */
+    /** Returns the checkpoint; empty if there is none, or the input files have changed. */
     Optional<Totals> read() throws IOException {
         String text;
         try {
@@ -71,7 +70,7 @@ final class ImportState {
                         numbers.length == 6 ? Long.parseLong(numbers[5]) : 0));
     }
 
-    /** Notes it, all or nothing. */
+    /** Replaces the checkpoint atomically. */
     void write(Totals totals) throws IOException {
         String text =
                 FIRST_LINE

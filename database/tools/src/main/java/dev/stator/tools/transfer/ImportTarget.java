@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the rows of an import go.
+ * The table of an import.
  *
- * @param toCreate null where the table is there
+ * @param toCreate null if the table exists
  */
 record ImportTarget(TableKeys table, @Nullable NewTable toCreate) {
-    /** To be called before a row is written. */
+    /** Creates the table if it is still missing. Call it before writing a row. */
     void prepare() throws ImportExportException, InterruptedException {
         if (toCreate != null) {
             toCreate.create();

@@ -13,9 +13,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Knows how far an import has come: chunks end in any order, and count once all before them have
- * ended. So its figures are always those of a beginning of the input. Also bounds what is under
- * way.
+ * Tracks an import's progress, and bounds the bytes in flight.
+ *
+ * <p>Chunks finish in any order, but one is counted only when all before it have finished. So the
+ * totals always describe a prefix of the input, and are safe to use as a checkpoint.
  */
 final class ImportTracker {
     private static final long POLL_MILLIS = 100;
@@ -36,9 +37,9 @@ final class ImportTracker {
     private boolean knowsAllKeys;
 
     /**
-     * What has ended.
+     * The counts for the finished prefix of the input.
      *
-     * @param records how many, one way or another
+     * @param records all of its records, whatever their outcome
      * @param badRowsBytes how much has been written to the file of bad rows
      * @param replaced rows whose key a later row has
      * @param deletes rows that delete an item, and that no later row replaces
@@ -67,7 +68,8 @@ final class ImportTracker {
     }
 
     /**
-     * Waits until there is room; returns false if there is none yet, so that one may look around.
+     * Admits a chunk. Returns false after a short wait for capacity, so that the caller can check
+     * for failures.
      */
     boolean tryOpen(RecordChunk chunk) throws InterruptedException {
         if (!capacity.tryAcquire(size(chunk), POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -85,7 +87,7 @@ final class ImportTracker {
         return (int) Math.min(capacityBytes, weight * chunk.sizeBytes());
     }
 
-    /** Some chunk has ended. */
+    /** Counts the finished chunks at the head of the queue. Call it whenever a chunk finishes. */
     synchronized void advance() {
         while (!inFlight.isEmpty() && inFlight.element().isDone()) {
             RecordChunk chunk = inFlight.remove();
@@ -121,7 +123,7 @@ final class ImportTracker {
                 });
     }
 
-    /** Counts a record that is too long to hold as a bad row. Nothing may be under way. */
+    /** Counts a record that is too long to hold as a bad row. Nothing may be in flight. */
     synchronized void refuse(OversizeRecord record, byte[] header) throws IOException {
         badRows.add(
                 new BadRow(record.position(), OversizeRecord.REASON, record.text(), header),
@@ -142,7 +144,7 @@ final class ImportTracker {
         return knowsAllKeys;
     }
 
-    /** Waits until nothing is under way; returns false if something is, as {@link #tryOpen}. */
+    /** Waits briefly, like {@link #tryOpen}, and returns whether no chunk is in flight. */
     synchronized boolean awaitIdle() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS);
         for (long left = 1; !inFlight.isEmpty() && left > 0; ) {
@@ -152,7 +154,10 @@ final class ImportTracker {
         return inFlight.isEmpty();
     }
 
-    /** How much of the records that have been read has ended; small files are read at once. */
+    /**
+     * Returns the finished share of the records read so far. Bytes read alone would overstate
+     * progress, since small files are read at once.
+     */
     synchronized double finishedShare() {
         return begun == 0 ? 0 : (double) totals.records / begun;
     }

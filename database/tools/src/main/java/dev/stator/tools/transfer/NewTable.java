@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A table that an import asks for and that is not there. It is made for the first row that fits it:
- * where the key turns out to be a wrong one, nothing is left that has to be deleted first.
+ * A missing table that an import creates. Creation waits for the first row that fits the key, so
+ * that a wrong key leaves no table behind.
  */
 final class NewTable {
     private static final long POLL_MILLIS = 200;
@@ -29,12 +29,12 @@ final class NewTable {
         this.progress = progress;
     }
 
-    /** What will be known of it. */
+    /** Returns the keys that the table will have. */
     TableKeys keys() {
         return new TableKeys(name, key, TableKeys.typesOf(key), false, "", "");
     }
 
-    /** Makes an on-demand table, and waits until it can be used; does nothing the second time. */
+    /** Creates an on-demand table, and waits until it can be used; does nothing the second time. */
     synchronized void create() throws ImportExportException, InterruptedException {
         if (isCreated) {
             return;
@@ -84,7 +84,7 @@ final class NewTable {
             client.send("CreateTable", request);
             progress.note("created the table " + name);
         } catch (RefusedException e) {
-            // Another import may have made it meanwhile.
+            // Another import may have created it meanwhile.
             if (!e.errorType().equals("ResourceInUseException")) {
                 throw e;
             }

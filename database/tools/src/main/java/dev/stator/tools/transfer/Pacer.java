@@ -2,7 +2,7 @@ package dev.stator.tools.transfer;
 
 import java.util.concurrent.TimeUnit;
 
-/** Lets through so many units a second, for any number of threads. */
+/** Limits the capacity units per second. Thread-safe. */
 final class Pacer {
     private final double unitsPerSecond;
     private long freeAtNanos = System.nanoTime();
@@ -11,12 +11,12 @@ final class Pacer {
         this.unitsPerSecond = unitsPerSecond;
     }
 
-    /** A request with more than this would be a burst. */
+    /** Returns the most units that one request should use: those of a quarter second. */
     long burstUnits() {
         return (long) Math.max(1, Math.min(Integer.MAX_VALUE, unitsPerSecond / 4));
     }
 
-    /** Waits for its turn. */
+    /** Blocks until the rate allows these units. */
     void acquire(long units) throws InterruptedException {
         if (Double.isInfinite(unitsPerSecond)) {
             return;

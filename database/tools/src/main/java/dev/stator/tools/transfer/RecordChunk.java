@@ -17,8 +17,8 @@ import java.util.List;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Records that follow one another in a file, and what became of them. They are understood by one
- * thread and written by many.
+ * Consecutive records of a file, and their outcomes. One thread parses them, and several write
+ * them.
  */
 final class RecordChunk {
     private final List<ItemRecord> records;
@@ -49,7 +49,7 @@ final class RecordChunk {
         return records.size();
     }
 
-    /** The rows to write; what is wrong with the other records is noted. */
+    /** Parses the records, and returns the valid ones. The others are recorded as bad rows. */
     List<ImportRow> rows(ImportTarget target, RequestedTypes requestedTypes) {
         List<ImportRow> rows = new ArrayList<>(records.size());
         for (ItemRecord record : records) {
@@ -88,7 +88,10 @@ final class RecordChunk {
                 keys.placementKey(item), !put, request.toByteArray(), units, record, this);
     }
 
-    /** A record is in the table, or a later one in its place; true for the last of the chunk. */
+    /**
+     * Records that a row was written or replaced by a later one. Returns whether that finishes the
+     * chunk.
+     */
     synchronized boolean done(ImportRow row, long units, SeenKeys.Earlier earlier) {
         if (earlier == SeenKeys.Earlier.PUT || earlier == SeenKeys.Earlier.DELETE) {
             replacing.add(row);
@@ -100,7 +103,7 @@ final class RecordChunk {
         return pending == 0;
     }
 
-    /** A record will not be in the table; true for the last of the chunk. */
+    /** Records a bad row. Returns whether that finishes the chunk. */
     synchronized boolean refuse(FilePosition position, String reason, ItemRecord record) {
         bad.add(new BadRow(position, reason, record.text(), header));
         pending--;
@@ -111,7 +114,7 @@ final class RecordChunk {
         return pending == 0;
     }
 
-    /** In the order of the file. */
+    /** Returns the bad rows in the order of the file. */
     synchronized List<BadRow> bad() {
         bad.sort(Comparator.comparingLong(row -> row.position().line()));
         return bad;
@@ -130,7 +133,7 @@ final class RecordChunk {
         return hasUnknownKeys;
     }
 
-    /** Adds what became of its records to what became of those before. */
+    /** Returns the totals with this chunk added. */
     synchronized ImportTracker.Totals after(ImportTracker.Totals before, long badRowsBytes) {
         return new ImportTracker.Totals(
                 before.records() + count(),

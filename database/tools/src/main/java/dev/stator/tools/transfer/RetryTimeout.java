@@ -4,15 +4,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when a transfer gives a server up. All connections share it: they compete for a throttled
- * table, so one of them may get nothing for long while the transfer goes on. Safe for several
- * threads.
+ * Decides when an import or export stops retrying. Thread-safe.
+ *
+ * <p>All connections share it, because they compete for a throttled table: one may starve while the
+ * others make progress. So the timeout counts from the last success of any connection. For
+ * throttled calls it starts only once the earlier reads are paid for.
  */
 final class RetryTimeout {
-    /** A server that worked comes back, after a restart or once it is throttled less. */
+    /** The timeout once the server has answered. It allows for a restart or for throttling. */
     private static final int SECONDS = 180;
 
-    /** One that has not answered yet may not be there, or not be meant. */
+    /** The timeout before the first answer. It is short, since the endpoint may be wrong. */
     private static final int FIRST_SECONDS = 5;
 
     private static final long DEBT_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
@@ -34,12 +36,12 @@ final class RetryTimeout {
         return clockNanos.getAsLong();
     }
 
-    /** The server is there, and takes the caller's credentials. */
+    /** Records that the server is reachable and accepts the credentials. */
     synchronized void answered() {
         hasAnswered = true;
     }
 
-    /** A call has done something. */
+    /** Records that a call has made progress. */
     synchronized void succeeded() {
         lastSuccessNanos = nowNanos();
     }

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Calls operations that may be repeated, again and again while the server is busy or away, or while
- * credentials that have expired may yet be replaced. Owned by one thread.
+ * Calls idempotent operations, and retries while the server is overloaded or down, or while expired
+ * credentials may yet be replaced. Owned by one thread.
  */
 final class RetryingClient implements AutoCloseable {
     private static final Set<String> CONFLICTS =
@@ -41,7 +41,7 @@ final class RetryingClient implements AutoCloseable {
      * Calls an operation until it is answered. Some answers, as that of TagResource, have no body.
      *
      * @throws RefusedException if the same request would be refused again
-     * @throws ImportExportException if the server has done nothing for long
+     * @throws ImportExportException if the retries time out
      */
     Response send(String operation, byte[] body)
             throws RefusedException, ImportExportException, InterruptedException {
@@ -76,7 +76,7 @@ final class RetryingClient implements AutoCloseable {
         }
     }
 
-    /** Waits as after a refusal: the last call was answered, and nothing was done. */
+    /** Backs off as after throttling. Call it when a response has left items unprocessed. */
     void pause() throws ImportExportException, InterruptedException {
         if (!await(true)) {
             throw new ImportExportException(
@@ -95,7 +95,7 @@ final class RetryingClient implements AutoCloseable {
         return true;
     }
 
-    /** The last call has done something. */
+    /** Records that the last call made progress, and resets the backoff. */
     void succeeded() {
         failingSinceNanos = OptionalLong.empty();
         backoff.reset();

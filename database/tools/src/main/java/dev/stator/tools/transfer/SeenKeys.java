@@ -3,8 +3,8 @@ package dev.stator.tools.transfer;
 import dev.stator.model.key.PlacementKey;
 
 /**
- * Remembers the keys that a lane has written, to notice rows that replace earlier ones. It keeps a
- * hash of 62 bits for each, up to a limit of memory. Owned by one thread.
+ * Remembers the keys that a {@link BatchWriter} has written, to notice rows that replace earlier
+ * ones. It keeps a hash of 62 bits for each, up to a limit of memory. Owned by one thread.
  */
 final class SeenKeys {
     private static final int FIRST_SLOTS = 64;
@@ -16,7 +16,7 @@ final class SeenKeys {
     private long[] slots = new long[FIRST_SLOTS];
     private int size;
 
-    /** What the last row with a key asked for. */
+    /** What the previous row with the same key did. */
     enum Earlier {
         NONE,
         PUT,

@@ -4,7 +4,7 @@ import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 
-/** A server, who calls it, and how long it is waited for. */
+/** The endpoint, credentials and retry timeout that the clients of one command share. */
 record ServerAccess(
         ClientLoop loop, Endpoint endpoint, Credentials credentials, RetryTimeout timeout) {
     ServerAccess(ClientLoop loop, Endpoint endpoint, Credentials credentials) {

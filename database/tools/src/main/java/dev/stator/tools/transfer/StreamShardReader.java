@@ -71,8 +71,8 @@ final class StreamShardReader {
                 throw e;
             }
             if (isCatchingUp || (since.isEmpty() && lastNumber.isEmpty() && !isSuccessor)) {
-                // The oldest records were trimmed after the iterator was made, and none of them was
-                // asked for.
+                // The oldest records were trimmed after the iterator was created, and none of them
+                // was asked for.
                 lastNumber = "";
                 renewIterator();
                 return List.of();
@@ -113,7 +113,7 @@ final class StreamShardReader {
         return records;
     }
 
-    /** Returns whether a record says that it was made before a time, in seconds since 1970. */
+    /** Returns whether a record was created before a time, in seconds since 1970. */
     private static boolean isBefore(Json record, long seconds) {
         Json time = record.at("/dynamodb/ApproximateCreationDateTime");
         return time instanceof Json.Raw
@@ -122,8 +122,8 @@ final class StreamShardReader {
     }
 
     /**
-     * LATEST would skip what was written during the pause, so a shard without a record is read from
-     * its start.
+     * Gets an iterator after the last record that was read. Without such a record it starts at the
+     * shard's beginning, since LATEST would skip what was written during the pause.
      */
     private void renewIterator()
             throws InterruptedException, ImportExportException, RefusedException {

@@ -13,7 +13,7 @@ import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
 /**
- * What a transfer needs to know of a table.
+ * What an import or export needs to know of a table.
  *
  * @param types of all attributes that are keys, of the table or of an index
  */
@@ -25,7 +25,7 @@ record TableKeys(
         String arn,
         String id) {
 
-    /** Asks the server. */
+    /** Fetches them with DescribeTable. */
     static TableKeys of(String table, RetryingClient client)
             throws RefusedException, ImportExportException, InterruptedException {
         return read(table, describe(table, client));

@@ -29,7 +29,7 @@ import tools.jackson.core.JsonGenerator;
  * other. So the shards are listed when one ends, and then again after pauses that double.
  */
 public final class Tail {
-    /** Between two reads that find nothing; the service allows five reads of a shard a second. */
+    /** The pause after reads that found nothing. DynamoDB allows five reads of a shard a second. */
     private static final int PAUSE_MILLIS = 250;
 
     private static final int LISTING_PAUSE_MILLIS_MAX = 10_000;
@@ -44,11 +44,11 @@ public final class Tail {
     /** The shards that are being read, by their ids. */
     private final Map<String, StreamShardReader> readers = new LinkedHashMap<>();
 
-    /** The ids of those that were read to their ends, or are not wanted. */
+    /** The ids of the shards that were read to their ends, or are not wanted. */
     private final Set<String> finished = new HashSet<>();
 
     /**
-     * @param notes is told what a person may want to know
+     * @param notes receives warnings for the user
      */
     public Tail(TailPlan plan, PrintStream out, Consumer<String> notes) {
         this.plan = plan;
@@ -57,10 +57,10 @@ public final class Tail {
     }
 
     /**
-     * Runs until the stream ends, as it does when it is disabled or the table deleted, or until
-     * nobody takes the output any more.
+     * Runs until the stream ends, as it does when it is disabled or the table deleted, or until the
+     * output is closed.
      *
-     * @throws ImportExportException if there is no stream, records are lost, or the server is away
+     * @throws ImportExportException if there is no stream, records are lost, or the server is down
      *     for long
      */
     public void run() throws InterruptedException, ImportExportException {
@@ -100,10 +100,7 @@ public final class Tail {
         }
     }
 
-    /**
-     * Begins with the first shards. There are none before the stream is enabled, which is waited
-     * for.
-     */
+    /** Waits until the stream is enabled, and opens its first shards. */
     private void begin(StreamCalls<RefusedException, ImportExportException> stream)
             throws InterruptedException, ImportExportException, RefusedException {
         Description description = stream.describe();
@@ -122,7 +119,7 @@ public final class Tail {
                 plan.fromStart() ? Optional.empty() : Optional.of(Instant.now()));
     }
 
-    /** Begins with the shards whose parents are finished, or so old that they are not listed. */
+    /** Opens the shards whose parents are finished, or so old that they are not listed. */
     private void open(
             StreamCalls<RefusedException, ImportExportException> stream,
             List<Shard> shards,

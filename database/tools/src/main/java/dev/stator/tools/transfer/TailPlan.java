@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be followed.
+ * The parameters of {@code stator tail}.
  *
  * @param fromStart whether changes of the past are wanted too, as far as the stream has them
  * @param streams where the streams of the endpoint's tables are read
- * @param caBundle whose certificates are trusted; null for those that Java trusts
+ * @param caBundle a file of trusted certificates; null for those that Java trusts
  */
 public record TailPlan(
         String table,

@@ -1,10 +1,10 @@
 /**
  * Moves items between files and tables, through the API alone.
  *
- * <p>An import is a line of four steps. One thread cuts files into records; a few understand them;
- * one hands the rows, in the order of the file, to lanes, by their keys; each lane writes its rows
- * one batch after the other. So rows with one key are written in their order, and the last one
- * stays. What is under way has a bound in bytes.
+ * <p>An import is a pipeline of four stages. One thread splits files into records, and a pool
+ * parses them. One thread hands the rows in file order to batch writers, by key. Each writer sends
+ * one batch at a time. So rows with the same key are written in order, and the last one wins. The
+ * bytes in flight are bounded.
  */
 @NullMarked
 package dev.stator.tools.transfer;

@@ -26,13 +26,13 @@ import tools.jackson.core.ObjectWriteContext;
  * @param at when the last check ended
  */
 public record Baseline(Instant at, StatsSample first, StatsSample last) {
-    /** Older figures are taken for those of an earlier upgrade. */
+    /** An older baseline is assumed to belong to an earlier upgrade. */
     static final Duration AGE_MAX = Duration.ofDays(1);
 
-    /** Fewer calls say nothing about latency. */
+    /** Latency is compared only with at least this many calls. */
     static final int CALLS_MIN = 100;
 
-    /** Fewer failures are no trend. */
+    /** Fewer failures do not count as a regression. */
     static final int FAILURES_MIN = 3;
 
     /** What the objective of 99.99 % allows. */
@@ -53,7 +53,7 @@ public record Baseline(Instant at, StatsSample first, StatsSample last) {
     }
 
     /**
-     * Says what has risen. Without earlier figures, errors are compared with none.
+     * Describes each rise of errors or latency. Without a baseline, errors are compared with zero.
      *
      * @param factor by which a median may grow; the 99th percentile may grow twice as much
      */

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
 
-/** The figures of one check, each under a name such as "reads at node alpha". */
+/** The call statistics of one check, each under a name such as "reads at node alpha". */
 public final class StatsSample {
     private static final String OF_CANARY = " of the canary at ";
 
@@ -25,7 +25,10 @@ public final class StatsSample {
         return stats;
     }
 
-    /** Returns the figures of that name. The slowest endpoint stands in for one that is missing. */
+    /**
+     * Returns the statistics of that name. For a canary's endpoint that is missing, it returns
+     * those of the slowest one.
+     */
     Optional<CallStats> comparable(String subject) {
         int at = subject.indexOf(OF_CANARY);
         if (at < 0 || stats.containsKey(subject)) {
@@ -65,7 +68,7 @@ public final class StatsSample {
                 .orElse(new CallStats(0, 0, 0, 0));
     }
 
-    /** Returns whether the node's own measure is part of it. */
+    /** Returns whether the sample has this node's own statistics. */
     public boolean hasNode(String name) {
         return stats.containsKey("reads at node " + name);
     }

@@ -35,13 +35,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The archive as the other features of a tenure see it. On a node without an archive it sends and
- * stores nothing. An action that waits here is not run if the tenure ends first.
+ * The interface of the archive to the other features of a term. On a node without an archive it
+ * sends and stores nothing. An action that waits here is not run if the term ends first.
  */
 public final class ArchiveAdmin {
     private static final long ACCEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    /** For so long after its creation, an archived table may lack a window although all is well. */
+    /**
+     * For this long after its creation, it is normal for an archived table to have no recovery
+     * window.
+     */
     private static final long NEW_TABLE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private static final ControlCall.ArchiveChecked NO_ARCHIVE =
@@ -77,8 +80,9 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Returns whether a table is young, and was archived from its creation on. Only such a table is
-     * sure to get its moments while it has no window: that of an older one begins with a base.
+     * Returns whether a table is new, and was archived from its creation on. Only then is a missing
+     * recovery window sure to reach back to the creation once it appears. The window of an older
+     * table begins with a full copy.
      */
     public boolean awaitsWindowFromCreation(TableDescriptor table) {
         EpochRecord epoch = context.records().epoch();
@@ -94,14 +98,14 @@ public final class ArchiveAdmin {
         return control.flatMap(ArchiveControl::claim).filter(Claim::isConfirmed).map(Claim::epoch);
     }
 
-    /** Returns what the archivist has last told of that epoch. */
+    /** Returns the archiver's latest status of the confirmed epoch. */
     public Optional<ArchiveStatus> status() {
         return control.flatMap(ArchiveControl::confirmed);
     }
 
     /**
-     * Returns the time by which things expire, which no jump advances; zero while it is unknown. In
-     * a cluster that has never archived, it is the wall clock.
+     * Returns the time against which expiry is measured, or zero while it is unknown. A jump of the
+     * wall clock does not advance it. In a cluster that has never archived, it is the wall clock.
      */
     public long retentionMillis() {
         if (!isArchived(TableId.NONE) && !context.records().epoch().exists()) {
@@ -111,22 +115,23 @@ public final class ArchiveAdmin {
         return Math.min(context.wallMillis(), TimeUnit.MICROSECONDS.toMillis(micros));
     }
 
-    /** Returns the moments of the table in the present epoch; empty while there is none. */
+    /** Returns the table's recovery window in the current epoch, if it has one. */
     public Optional<ArchiveStatus.Window> window(TableId table) {
         return status().flatMap(status -> status.windowOf(table));
     }
 
-    /** Returns the moments to which the table can be restored, from whichever epoch. */
+    /** Returns the table's recovery window over all epochs. */
     public Optional<ArchiveStatus.Window> restorable(TableId table) {
         return status().flatMap(
                         status -> control.orElseThrow().restorable(table, status.windowOf(table)));
     }
 
-    /** Returns whether {@link #restorable} ends no earlier than in any former tenure. */
+    /** Returns whether {@link #restorable} ends no earlier than in any former term. */
     public boolean knowsLatest(TableId table) {
         EpochRecord record = context.records().epoch();
         if (status().isPresent()) {
-            // The next tenure goes by the record, which notes the first manifest a moment later.
+            // The next term relies on the epoch record, which notes the first manifest shortly
+            // after it is published.
             return (record.hasManifest() || status().get().manifest().number() == 0)
                     && (window(table).isPresent() || !isReading(0));
         }
@@ -136,9 +141,10 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Returns whether the archive has any moment of a table with point-in-time recovery. Until this
-     * tenure has read the archive, what the last one has recorded of the same place stands. None
-     * counts while a check that an outage has held up may still find a loss.
+     * Returns whether the archive has a restore point of a table with point-in-time recovery. Until
+     * this term has read the archive, it uses what the previous term recorded for the same
+     * location. The result is false while an outage has stalled a check of the objects, because
+     * that check may still find a loss.
      */
     public boolean hasRestorePoint(TableId table) {
         return control.filter(active -> active.hasRestorePoint(table)).isPresent();
@@ -148,14 +154,17 @@ public final class ArchiveAdmin {
         return control.filter(ArchiveControl::isCheckStalled).isPresent();
     }
 
-    /** Returns whether an earlier epoch that is not read yet may add this moment, or later ones. */
+    /**
+     * Returns whether an earlier epoch that is not read yet may provide this point in time, or
+     * later ones.
+     */
     public boolean isReading(long micros) {
         return control.filter(active -> active.others().isReading(micros)).isPresent();
     }
 
     /**
-     * Returns where to read a moment: in the present epoch, unless only an earlier one has it. It
-     * is empty while that is not known.
+     * Returns where to read a point in time: in the current epoch, unless only an earlier one has
+     * it. It is empty while that is not known.
      */
     public Optional<RestorePoint> locate(TableId table, long micros) {
         Optional<RestorePoint> located =
@@ -171,7 +180,7 @@ public final class ArchiveAdmin {
                 .or(() -> located.filter(_ -> !isReading(micros)));
     }
 
-    /** Returns where to read the moment of a backup; empty while that is not known. */
+    /** Returns where to read a backup's restore point; empty while that is not known. */
     public Optional<RestorePoint> locate(RestorePoint restorePoint) {
         if (isInCurrentEpoch(restorePoint) || context.host().oldArchives().isEmpty()) {
             return Optional.of(restorePoint);
@@ -187,7 +196,7 @@ public final class ArchiveAdmin {
                                 : restorePoint);
     }
 
-    /** Returns the last moment that earlier epochs have of a table, once they are checked. */
+    /** Returns the table's last restore point in the earlier epochs, once they are checked. */
     public Optional<RestorePoint> lastEarlierRestorePoint(TableId table) {
         return control.map(ArchiveControl::others)
                 .filter(others -> others.isComplete() && !others.isReading(0))
@@ -199,7 +208,10 @@ public final class ArchiveAdmin {
                 && restorePoint.epoch() == context.records().epoch().epoch();
     }
 
-    /** Judges the moment of a backup that has been available, wherever it lies. */
+    /**
+     * Returns whether the restore point of a completed backup is still readable, in whichever epoch
+     * it lies.
+     */
     public RestorePointVerdict verdict(RestorePoint restorePoint) {
         if (control.isPresent() && !isInCurrentEpoch(restorePoint)) {
             return control.get().others().history().verdict(restorePoint);
@@ -217,7 +229,10 @@ public final class ArchiveAdmin {
                 .orElseGet(RestorePointVerdict.Unchecked::new);
     }
 
-    /** Returns the moments that windows have lost in any epoch, unless that was accepted. */
+    /**
+     * Returns the ranges that recovery windows have lost in any epoch, except for the losses that
+     * an operator has accepted.
+     */
     public List<Loss> lostWindows() {
         if (isAvailable() && status().isEmpty()) {
             return context.records().epoch().lost();
@@ -228,7 +243,10 @@ public final class ArchiveAdmin {
                 .toList();
     }
 
-    /** Returns why a moment that no window has is lost, as the end of a sentence. */
+    /**
+     * Returns a suffix for an error message that explains why a point in time is lost; empty if no
+     * cause is known.
+     */
     public String causeOfLoss(TableId table, long micros) {
         return lostWindows().stream()
                 .filter(loss ->
@@ -243,7 +261,7 @@ public final class ArchiveAdmin {
                                 : "");
     }
 
-    /** Returns the moments that the present epoch refuses because of wrong clocks. */
+    /** Returns the gaps that wrong clocks have caused in the current epoch. */
     public Stream<ArchiveStatus.Gap> clockGaps(TableId table) {
         return status().stream()
                 .flatMap(status ->
@@ -251,7 +269,8 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Returns why no moment of a table is certain: the clock has gone back below its window's end.
+     * Returns an explanation if the table's recovery window ends in the future. The clock has then
+     * gone back, and all restore points of the table are uncertain.
      */
     public Optional<String> aheadOfClock(TableId table) {
         long limitMicros =
@@ -268,14 +287,14 @@ public final class ArchiveAdmin {
                                                 window.latestMicros(), ChronoUnit.MICROS)));
     }
 
-    /** Returns the earliest moment that a table's setting allows. */
+    /** Returns the earliest point in time that a table's setting allows. */
     public long earliestMillis(PointInTimeRecovery recovery) {
         long wallMillis = context.wallMillis();
         return EpochHistory.earliestMillis(
                 recovery, status().isPresent() ? retentionMillis() : wallMillis, wallMillis);
     }
 
-    /** Returns whether this tenure has read every epoch that a backup or a window needs. */
+    /** Returns whether this term has read every epoch that a backup or a window needs. */
     public boolean knowsAllLosses() {
         return !isAvailable()
                 || (control.orElseThrow().others().isComplete()
@@ -283,9 +302,9 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Gives up the {@link #lostWindows} of a table.
+     * Accepts the table's {@link #lostWindows} as lost.
      *
-     * @param then runs when that is stored, or the object store has not taken it in time
+     * @param then runs when that is stored, or when the wait for the object store times out
      */
     public void acceptLoss(TableId table, Runnable then) {
         control.ifPresentOrElse(
@@ -309,7 +328,8 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Makes the leaders of a table take marks, all nodes upload now, and the archivist fold that.
+     * Brings the archive of a table up to date: its leaders issue watermarks, all nodes upload, and
+     * the archiver compacts the uploads.
      *
      * @param then runs when that is done or has failed, and after {@code waitNanos} at the latest
      */
@@ -320,7 +340,7 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Settles again and again until a condition holds, for example that a table has a window.
+     * Flushes repeatedly until a condition holds, for example that a table has a window.
      *
      * @param then runs when it holds, and after {@code waitNanos} at the latest
      */
@@ -331,23 +351,26 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Keeps moments of tables in the archive, and these tables archived.
+     * Registers a source of pins. The archive keeps their points in time, and their tables stay
+     * archived.
      *
-     * @param source is asked with every tick, and before every assignment
+     * @param source is called with every tick, and before every assignment
      */
     public void addPinSource(Supplier<List<ArchiveAssignment.Pin>> source) {
         control.ifPresent(active -> active.tables().addPinSource(source));
     }
 
     /**
-     * Asks for a demand that begins after this call, and returns its number; zero without an
-     * archive.
+     * Schedules an upload request that begins after this call, and returns its number; zero without
+     * an archive.
      */
     public long requestUpload(TableId table) {
         return control.map(active -> active.uploadRequests().request(table)).orElse(0L);
     }
 
-    /** Returns whether a base that was ordered before that time has neither come nor failed. */
+    /**
+     * Returns whether a full copy that was ordered before that time has neither arrived nor failed.
+     */
     public boolean awaitsFullCopyOrderedBefore(long nanos) {
         return control.filter(active -> active.fullCopies().hasOrderBefore(nanos)).isPresent();
     }
@@ -357,30 +380,32 @@ public final class ArchiveAdmin {
         return control.flatMap(ArchiveControl::outage);
     }
 
-    /** Asks the archivist to read all objects now, because a reader may have met a bad one. */
+    /** Asks the archiver to read all objects now, because a reader may have met a bad one. */
     public void checkObjects() {
         control.ifPresent(ArchiveControl::check);
     }
 
     /**
-     * Asks the archivist whether the store has what a new backup of the table needs. It has
-     * answered once {@link RestorableSpans#backupsChecked} reaches the result.
+     * Asks the archiver whether the store has what a new backup of the table needs. It has answered
+     * once {@link RestorableSpans#backupsChecked} reaches the result.
      */
     public long checkForBackup(TableId table) {
         return control.orElseThrow().checkForBackup(table);
     }
 
-    /** Returns whether a node that is not away has entries that the archive has not folded yet. */
+    /**
+     * Returns whether a node that is not down has entries that the archive has not compacted yet.
+     */
     public boolean hasUncompacted(NodeId node) {
         return control.filter(active -> active.hasUncompacted(node)).isPresent();
     }
 
-    /** Returns the error that keeps such entries of the node from being folded. */
+    /** Returns the error that keeps such entries of the node from being compacted. */
     public Optional<String> obstacleOf(NodeId node) {
         return control.flatMap(active -> active.obstacleOf(node));
     }
 
-    // ---- For the tenure
+    // ---- For the term
 
     public void changed(TableRecord record) {
         control.ifPresent(active -> active.changed(record));
@@ -393,7 +418,7 @@ public final class ArchiveAdmin {
     public void tick() {
         if (TimeUnit.MILLISECONDS.toMicros(tickMillis - context.wallMillis())
                 > TimeRecord.TOLERANCE_MICROS) {
-            // The next marks end the gap of a clock that was ahead.
+            // The next watermarks close the gap that the clock caused while it was ahead.
             control.ifPresent(active -> active.uploadRequests().requestAll());
         }
         tickMillis = context.wallMillis();
@@ -421,7 +446,10 @@ public final class ArchiveAdmin {
                 reply);
     }
 
-    /** The archivist acts on it with the next marks. A new tenure must be told again. */
+    /**
+     * Passes on an operator's confirmation that the clocks are right. The archiver applies it with
+     * the next watermarks. It is not stored, so it must be repeated in a new term.
+     */
     public void confirmClock() {
         control.ifPresent(ArchiveControl::confirmClock);
     }
@@ -454,7 +482,7 @@ public final class ArchiveAdmin {
                 Optional.empty());
     }
 
-    /** Stops the archivist, because the tenure ends. */
+    /** Stops the archiver, because the term ends. */
     public void end() {
         control.ifPresent(ArchiveControl::end);
     }

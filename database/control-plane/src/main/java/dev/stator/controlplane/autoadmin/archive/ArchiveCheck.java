@@ -28,9 +28,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Answers {@code stator admin archive-check} during one tenure: whether one place has everything
- * that the cluster can restore. An operator deletes the other places if it has. So it passes only
- * on evidence from after the request, and what it does not know is a reason not to pass.
+ * Answers {@code stator admin archive-check} during one term. The check passes if one location has
+ * everything that the cluster can restore, and an operator then deletes the other locations. So it
+ * uses only evidence from after the request, and does not pass while anything is unknown.
  */
 final class ArchiveCheck {
     private static final int RUNS_MAX = 16;
@@ -41,7 +41,7 @@ final class ArchiveCheck {
     private final ArchiveControl control;
     private final Function<RestorePoint, RestorePointVerdict> verdicts;
 
-    /** The commands that share the present check, which began after the first call of each. */
+    /** The commands that share the current check, which began after the first call of each. */
     private final SequencedSet<Integer> runs = new LinkedHashSet<>();
 
     private final Map<NodeId, ArchiveSettingsReported> settings = new TreeMap<>();
@@ -98,7 +98,10 @@ final class ArchiveCheck {
         return reasons.stream().distinct().limit(REASONS_MAX).toList();
     }
 
-    /** A bucket's prefix and its endpoint may be written with a last slash. */
+    /**
+     * Returns a form for comparison that ignores a trailing slash in the bucket's prefix and in its
+     * endpoint.
+     */
     private static String normalize(String location) {
         return (location + OldEpoch.AT).replace("/" + OldEpoch.AT, OldEpoch.AT);
     }
@@ -170,9 +173,10 @@ final class ArchiveCheck {
     }
 
     /**
-     * An epoch in another place counts until it expires. One that cannot be read counts through the
-     * losses of its backups and tables. No loss is listed for a deleted table, so it also counts by
-     * itself while such a table is promised to be restorable, unless an operator has given it up.
+     * Checks one of the other epochs. An epoch in another location is a problem until it expires.
+     * An unreadable epoch normally shows up as lost backups and recovery windows, but no loss is
+     * listed for a deleted table. So it is also a problem in itself while a deleted table must
+     * still be restorable from it, unless an operator has accepted a loss in it.
      */
     private void checkEpoch(EpochCheck.Order order, String location, CheckFindings reasons) {
         EpochCheck check = control.others().history().checkOf(order.id());

@@ -33,18 +33,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the archive for one tenure, on a node that has one. It claims the epoch, and continues it
- * only if the cluster's history is the one that the latest manifest was made of: the manifest has a
- * known token, and no node is behind what was folded of it. Otherwise the directories are copies,
- * and a new epoch begins.
+ * Directs the archive for one term, on a node that has one. With each tick it polls the nodes'
+ * spools and updates the archiver's assignment.
+ *
+ * <p>A cluster may have been started from copies of its data directories, and two diverging
+ * histories must never be written into one epoch. So the term first {@linkplain EpochClaim claims}
+ * the epoch, and confirms the claim only if the latest manifest describes this cluster's history:
+ *
+ * <ul>
+ *   <li>The manifest has a fencing token that the system group knows.
+ *   <li>No reachable node reports fewer uploads than the manifest has compacted from it.
+ * </ul>
+ *
+ * <p>Otherwise the directories are copies, and a new epoch begins. A new epoch also begins if the
+ * object store lacks the current one, or has only a stale copy of it.
  */
 final class ArchiveControl {
     private static final int SCRUB_WATERMARKS_MAX = 16_384;
 
-    /** The archivist needs marks from after a confirmation, so a repeated call is no new one. */
+    /**
+     * A repeated confirmation of the clocks within this time keeps the first one's timestamp,
+     * because the archiver waits for watermarks from after that timestamp.
+     */
     private static final long CONFIRMED_MILLIS = TimeUnit.MINUTES.toMillis(4);
 
-    /** A wrong clock may show the time of a confirmation again, which must be forgotten by then. */
+    /**
+     * A confirmation of the clocks expires after this time, because a wrong clock may later show
+     * its timestamp again.
+     */
     private static final long CONFIRMATION_EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final AdminContext context;
@@ -58,7 +74,10 @@ final class ArchiveControl {
     private final OtherEpochs others;
     private final ProtectedTablesUpdater protectedTables;
 
-    /** The tables whose losses in the present epoch the archivist is to give up. */
+    /**
+     * The tables whose losses in the current epoch an operator has accepted, until the archiver has
+     * applied that.
+     */
     private final Set<TableId> accepted = new TreeSet<>();
 
     private @Nullable ArchiveAssignment assigned;
@@ -70,7 +89,7 @@ final class ArchiveControl {
     private boolean knowsTables;
 
     /**
-     * Whether the check of the present epoch has met an outage, so that it could record no loss.
+     * Whether the check of the current epoch has met an outage, so that it could record no loss.
      */
     private boolean isCheckStalled;
 
@@ -91,7 +110,7 @@ final class ArchiveControl {
         return others;
     }
 
-    /** Returns the lost moments of the present epoch. */
+    /** Returns the ranges that recovery windows have lost in the current epoch. */
     List<Loss> losses() {
         return confirmed().map(status -> status.spans().losses()).orElse(List.of());
     }
@@ -106,12 +125,15 @@ final class ArchiveControl {
         }
     }
 
-    /** Adds the moments of earlier epochs to a table's window in the present one. */
+    /** Extends a table's recovery window in the current epoch by those in earlier epochs. */
     Optional<Window> restorable(TableId table, Optional<Window> current) {
         return others.history().window(table, current, others.promisedMicros(table));
     }
 
-    /** Returns whether the table may lose its items; see {@link ArchiveAdmin#hasRestorePoint}. */
+    /**
+     * Returns whether the archive has a restore point of the table, so that its replicas may be
+     * dropped; see {@link ArchiveAdmin#hasRestorePoint}.
+     */
     boolean hasRestorePoint(TableId id) {
         if (isCheckStalled()) {
             return false;
@@ -128,7 +150,7 @@ final class ArchiveControl {
                         .isPresent();
     }
 
-    /** What was read of earlier epochs counts only while their stores answer. */
+    /** Counts the restore points of earlier epochs only while their object stores answer. */
     private boolean hasRestorePoint(TableId id, ArchiveStatus status) {
         Optional<Window> current = status.windowOf(id);
         return isUseful(id, current)
@@ -136,7 +158,10 @@ final class ArchiveControl {
                         && isUseful(id, restorable(id, current)));
     }
 
-    /** Moments from before a table was filled do not count, nor those of an earlier period. */
+    /**
+     * Returns whether the window reaches the time at which the table was filled, and at which its
+     * current period of point-in-time recovery began.
+     */
     private boolean isUseful(TableId id, Optional<Window> restorable) {
         long sinceMillis =
                 context.tables()
@@ -209,13 +234,19 @@ final class ArchiveControl {
         }
     }
 
-    /** A tenure reads backups and exports after the tables, and they keep theirs archived. */
+    /**
+     * Returns whether the records of backups and exports are loaded. A term reads them after the
+     * tables, and their pins keep tables archived.
+     */
     private boolean arePinsLoaded() {
         return context.records().backups().isLoaded()
                 && (context.records().importExports().isLoaded() || !context.host().hasBuckets());
     }
 
-    /** A check that an earlier tenure has left held up is made again. */
+    /**
+     * Records whether an outage has stalled the check of the objects, and restarts a check that an
+     * earlier term left stalled.
+     */
     private void trackCheck() {
         if (!epoch.isSettled()) {
             return;
@@ -227,7 +258,7 @@ final class ArchiveControl {
         protectedTables.recordCheck(isCheckStalled);
     }
 
-    /** Returns what the archivist has told of the present claim. */
+    /** Returns the archiver's latest status under the current claim. */
     private Optional<ArchiveStatus> status() {
         return epoch.claim()
                 .flatMap(claim ->
@@ -278,7 +309,10 @@ final class ArchiveControl {
                                         .isPresent());
     }
 
-    /** Going on from it would make two epochs of one name, and delete the later objects. */
+    /**
+     * Returns whether the store's manifest is older than one that the cluster has seen. Continuing
+     * from it would create two epochs of one name, and delete the later objects.
+     */
     private boolean isStaleCopy(ArchiveStatus status) {
 
         return status.manifest().number() > 0
@@ -340,7 +374,10 @@ final class ArchiveControl {
                         new ArchiveOrders.Detail(compactedFor(node), uploadRequests.ordered()));
     }
 
-    /** A node that leaves takes its disk along, so it holds nothing back. */
+    /**
+     * Returns how far the archive has compacted the groups whose entries the node holds back. A
+     * drained node gets no such order: its disk is about to leave, so it must hold nothing back.
+     */
     private Optional<ArchiveOrders.CompactedLogs> compactedFor(ClusterNode node) {
         if (node.isDraining()) {
             return Optional.empty();
@@ -379,7 +416,8 @@ final class ArchiveControl {
     }
 
     /**
-     * A scrub names no table. In a large archive it gets uploads at once, and marks in their turn.
+     * Requests uploads for a scrub, which names no table. In a large archive the nodes upload at
+     * once, but the tables' watermarks come on their regular schedule.
      */
     private void serveScrub() {
         if (confirmed().map(status -> status.spans().compactedLsns().size()).orElse(0)
@@ -407,7 +445,7 @@ final class ArchiveControl {
         }
     }
 
-    /** Returns the last error of the archivist, or of the uploads of a node that is not away. */
+    /** Returns the last error of the archiver, or of the uploads of a node that is not down. */
     Optional<String> outage() {
         return Stream.concat(
                         status().map(ArchiveStatus::lastError).stream(),
@@ -418,12 +456,14 @@ final class ArchiveControl {
                 .findFirst();
     }
 
-    /** Returns whether nobody waits for the archive, and the epoch is settled. */
+    /** Returns whether no caller waits for the archive, and the epoch is confirmed. */
     boolean isIdle() {
         return tables.isEmpty() || (confirmed().isPresent() && uploadRequests.isIdle());
     }
 
-    /** Tells the archivist that the clocks are right now, and asks for the marks that it needs. */
+    /**
+     * Tells the archiver that the clocks are right now, and asks for the watermarks that it needs.
+     */
     void confirmClock() {
         long ageMillis = context.wallMillis() - confirmedMillis;
         if (ageMillis < 0 || ageMillis >= CONFIRMED_MILLIS) {
@@ -433,7 +473,7 @@ final class ArchiveControl {
         uploadRequests.requestAll();
     }
 
-    /** Asks the archivist to read all objects now. */
+    /** Asks the archiver to read all objects now. */
     void check() {
         checkRequest = context.newCallId();
     }
@@ -464,7 +504,10 @@ final class ArchiveControl {
         return poll.storageNodes();
     }
 
-    /** A demand names the tables of all earlier ones, unless these are served. */
+    /**
+     * Asks the archiver to check the objects of a new backup, and returns the request's number. The
+     * request also names the tables of earlier requests that are not served yet.
+     */
     long checkForBackup(TableId table) {
         Set<TableId> wanted = new TreeSet<>(Set.of(table));
         if (confirmed().map(status -> status.spans().backupsChecked()).orElse(0L)
@@ -475,7 +518,7 @@ final class ArchiveControl {
         return newBackups.request();
     }
 
-    /** Returns whether a node that is not away has entries that are not folded yet. */
+    /** Returns whether a node that is not down has entries that are not compacted yet. */
     boolean hasUncompacted(NodeId node) {
         Optional<ArchiveStatus> status = confirmed();
         return reportOf(node)
@@ -489,7 +532,7 @@ final class ArchiveControl {
                 .isPresent();
     }
 
-    /** Returns the error that keeps such entries from being folded. */
+    /** Returns the error that keeps such entries from being compacted. */
     Optional<String> obstacleOf(NodeId node) {
         return Stream.concat(
                         reportOf(node).map(report -> report.spool().lastError()).stream(),
@@ -583,7 +626,10 @@ final class ArchiveControl {
                         .map(known -> since(known, Math.max(createdMillis, filledMillis))));
     }
 
-    /** The archive takes a table for empty before its creation, so a window can begin earlier. */
+    /**
+     * Clips a window to the table's creation. The archive treats a table as empty before its
+     * creation, so the window can begin earlier.
+     */
     private Window since(Window window, long createdMillis) {
         long created =
                 Math.min(

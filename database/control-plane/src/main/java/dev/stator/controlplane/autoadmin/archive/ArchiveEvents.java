@@ -11,15 +11,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the journal of the archive's findings, and of troubles that last. */
+/** Writes the archive's findings and its persistent errors to the event log. */
 final class ArchiveEvents {
     /** An error becomes an event once it has lasted this long. */
     static final long LOG_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** How many findings of one status are told one by one; the others are only counted. */
+    /** How many findings of one status are logged one by one; the others are only counted. */
     private static final int FINDINGS_LOGGED_MAX = 5;
 
-    /** The errors of the archivist or of one node's uploads. */
+    /** The errors of the archiver or of one node's uploads. */
     private final class ErrorState {
         private long sinceNanos;
         private boolean isFailing;
@@ -49,7 +49,10 @@ final class ArchiveEvents {
     private final ErrorState archiver = new ErrorState();
     private final Map<NodeId, ErrorState> spools = new TreeMap<>();
 
-    /** Null until the epoch is open: the findings that it opens with were told by others. */
+    /**
+     * The findings of the last status; null until the epoch is open. Those that exist at that time
+     * were logged in earlier terms.
+     */
     private @Nullable List<Finding> known;
 
     ArchiveEvents(AdminContext context) {

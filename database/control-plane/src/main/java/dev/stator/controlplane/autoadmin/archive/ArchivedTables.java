@@ -29,13 +29,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the tables' records to know which tables are archived, and for how long. The source of a
- * running restore stays archived whatever its setting, since its moment may not be settled yet.
+ * running restore stays archived whatever its setting, since the archive may not have reached its
+ * point in time yet.
  */
 final class ArchivedTables {
-    /** With the setting {@code archive}, every table can be restored for so many days. */
+    /** With the setting {@code archive}, every table can be restored for this many days. */
     static final int DAYS_MIN = 1;
 
-    /** It has the longest window, because it also describes the tables that were deleted. */
+    /**
+     * The system group's table. It has the longest recovery window, because it also describes the
+     * tables that were deleted.
+     */
     private static final Table SYSTEM =
             new Table(
                     TableId.NONE,
@@ -47,12 +51,12 @@ final class ArchivedTables {
     private final boolean archivesAll;
     private AssignedTables all = AssignedTables.of(List.of(SYSTEM));
 
-    /** The moments that running restores read, by their targets. */
+    /** The points in time that running restores read, by their targets. */
     private final NavigableMap<TableId, Pin> pins = new TreeMap<>();
 
     private final List<Supplier<List<Pin>>> pinSources = new ArrayList<>();
 
-    /** The moments that the holders have last named. */
+    /** The pins that each source has last returned. */
     private List<List<Pin>> sourcePins = List.of();
 
     private Set<TableId> pinnedTables = Set.of();
@@ -84,7 +88,7 @@ final class ArchivedTables {
         pinSources.add(source);
     }
 
-    /** Returns whether a table has begun to be archived. */
+    /** Polls the pin sources, and returns whether a table has begun to be archived. */
     boolean refreshPins() {
         List<List<Pin>> named = pinSources.stream().map(Supplier::get).toList();
         if (named.equals(sourcePins)) {
@@ -153,7 +157,10 @@ final class ArchivedTables {
         ids = null;
     }
 
-    /** The system group stays archived for the records of the backups of deleted tables. */
+    /**
+     * Returns whether nothing is archived. Any pin keeps the system group archived, because that
+     * holds the records of the backups of deleted tables.
+     */
     boolean isEmpty() {
         return !archivesAll && all.size() == 1 && pinnedTables.isEmpty();
     }
@@ -162,7 +169,10 @@ final class ArchivedTables {
         return all().find(table) != null;
     }
 
-    /** No restore uses these tables. A restored table has a new stream, and so no mappings. */
+    /**
+     * Returns whether this is an internal table that no restore uses. Event source mappings are not
+     * restored, because a restored table has a new stream.
+     */
     private static boolean isExempt(TableDescriptor table) {
         return CanaryAccount.owns(table) || SystemAccount.isConsumersTable(table);
     }

@@ -15,20 +15,20 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A tenure's claim to the archive's epoch. Its token is committed in the system group before any
- * manifest carries it. So a cluster knows every token that it has published, and a copy of that
+ * A term's claim to the archive's epoch. Its fencing token is committed in the system group before
+ * any manifest carries it. So a cluster knows every token that it has published, and a copy of that
  * cluster knows none that came after the copy was made.
  *
  * <pre>
  * UNREAD     the record is not read yet
  * BUSY       a task reads the record, or commits a token
  * UNCLAIMED  the cluster has never archived, and no table needs it
- * CLAIMED    the token is committed; the archivist may read the epoch
- * CONFIRMED  no node is behind the latest manifest; the archivist may write
+ * CLAIMED    the token is committed; the archiver may read the epoch
+ * CONFIRMED  no node is behind the latest manifest; the archiver may write
  * </pre>
  */
 final class EpochClaim {
-    /** The record remembers so many earlier epochs. */
+    /** The record remembers this many earlier epochs. */
     static final int EARLIER_MAX = 64;
 
     private enum ClaimPhase {
@@ -82,8 +82,8 @@ final class EpochClaim {
     /**
      * Leaves the epoch as it is, and begins another.
      *
-     * @param cause for operators
-     * @param isMissing whether the archive's place does not have it
+     * @param cause the reason, as operators see it
+     * @param isMissing whether the archive's location does not have it
      */
     void leave(String cause, boolean isMissing) {
         if (claim().isPresent()) {
@@ -107,12 +107,12 @@ final class EpochClaim {
         return context.records().level() >= FeatureLevel.EARLIER_EPOCHS;
     }
 
-    /** Changes what the record says of the history. It needs {@link #recordsHistory}. */
+    /** Changes the history of epochs in the record. Requires {@link #recordsHistory}. */
     void updateHistory(UnaryOperator<EpochRecord> change, Runnable then) {
         context.changeQueue().submit(() -> write(before -> change.apply(before).next(), then));
     }
 
-    /** Adds the epochs that were left and the place of a new one. */
+    /** Returns the record with the epochs that were left, and with the location of a new epoch. */
     private EpochRecord completed(EpochRecord next) {
         List<EarlierEpoch> earlier = new ArrayList<>(next.earlier());
         unrecorded.stream()
@@ -157,7 +157,7 @@ final class EpochClaim {
 
     /**
      * Records that the claimed epoch has a manifest. Tasks run in order, so this precedes any
-     * leaving.
+     * change to a new epoch.
      */
     void recordManifest() {
         if (!record().hasManifest() && !isWriting) {

@@ -30,21 +30,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Says what the epochs beside the present one give, and what they have lost. A running cluster and
- * {@code stator verify} both judge by it.
+ * Computes which restore points the epochs other than the current one provide, and which they have
+ * lost. A running cluster and {@code stator verify} both use it.
  *
- * @param locations the present one first, and then those that are searched for any epoch
+ * <p>A table's recovery window is the union of its windows in all epochs. An earlier epoch
+ * contributes only up to the time at which it is known to be this cluster's history. A damaged
+ * range is a loss only if no other epoch has it.
+ *
+ * @param locations the current location first, and then the others in which any epoch is searched
  * @param checks the results for {@link #orders}
  */
 public record EpochHistory(
         EpochRecord record, List<String> locations, Map<EpochCheck.Id, EpochCheck> checks) {
-    /** A cluster that has archived in a place for longer was not there by mistake. */
+    /**
+     * A location that the cluster has used for longer than this does not count as a
+     * misconfiguration.
+     */
     private static final long MISCONFIGURED_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    /** An epoch whose clock was behind throughout is a loss if it has lasted so long. */
+    /** An epoch whose clock was behind throughout is a loss if it has lasted this long. */
     private static final long SLOW_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
 
-    /** Returns the epochs that windows or the moments of backups need, the oldest first. */
+    /**
+     * Returns a check order for each epoch that a recovery window or a backup needs, the oldest
+     * first.
+     */
     public List<EpochCheck.Order> orders(List<RestorePoint> backups, long nowMillis) {
         Map<EpochCheck.Id, List<RestorePoint>> needed = new LinkedHashMap<>();
         record.earlier().stream()
@@ -97,7 +107,10 @@ public record EpochHistory(
                 .toList();
     }
 
-    /** The record of an adopted backup names no endpoint, and the cluster may have another now. */
+    /**
+     * Adds the endpoint under which the cluster has known a location. The record of an adopted
+     * backup names none, and the cluster may use another endpoint now.
+     */
     private String withEndpoint(String location) {
         return Stream.concat(formerLocations().stream(), locations.stream())
                 .filter(known -> known.startsWith(location + OldEpoch.AT))
@@ -121,7 +134,7 @@ public record EpochHistory(
         return checks.getOrDefault(new EpochCheck.Id("", earlier.epoch()), EpochCheck.NONE);
     }
 
-    /** Judges the moment of a backup in another epoch. */
+    /** Returns whether a backup's restore point in another epoch is readable. */
     public RestorePointVerdict verdict(RestorePoint restorePoint) {
         EpochCheck check = checkOf(restorePoint);
         if (check.contents().orElse(null) instanceof Missing(String cause)) {
@@ -137,7 +150,10 @@ public record EpochHistory(
                 .orElseGet(RestorePointVerdict.Unchecked::new);
     }
 
-    /** The manifest alone will do for an epoch that was sound at its last check. */
+    /**
+     * Returns the epoch's contents if restores may use them. The manifest suffices for an epoch
+     * that was intact at its last check.
+     */
     Optional<Found> usable(EarlierEpoch earlier) {
         return checkOf(earlier)
                 .found()
@@ -145,7 +161,7 @@ public record EpochHistory(
                 .filter(found -> found.isChecked() || earlier.damage().cause().isEmpty());
     }
 
-    /** Returns the moment in the latest of the earlier epochs that has it. */
+    /** Returns the point in time in the latest of the earlier epochs that has it. */
     Optional<RestorePoint> find(TableId table, long micros) {
         return record.earlier().reversed().stream()
                 .filter(earlier -> micros <= earlier.untilMicros())
@@ -158,8 +174,8 @@ public record EpochHistory(
     }
 
     /**
-     * Returns the end of the last whole millisecond that an earlier epoch has, as a backup names
-     * it.
+     * Returns the table's last restore point in the earlier epochs, rounded down to the end of a
+     * millisecond like that of a backup.
      */
     Optional<RestorePoint> last(TableId table) {
         return window(table, Optional.empty(), 0)
@@ -168,7 +184,10 @@ public record EpochHistory(
                 .map(found -> new RestorePoint(found.epoch(), table, found.atMicros()));
     }
 
-    /** Adds what earlier epochs have from a moment on to a table's window in the present one. */
+    /**
+     * Joins a table's recovery window in the current epoch with what earlier epochs have from
+     * {@code fromMicros} on.
+     */
     public Optional<Window> window(TableId table, Optional<Window> current, long fromMicros) {
         List<TimeRange> all = ranges(table, current, fromMicros);
         boolean endsInGap =
@@ -195,9 +214,9 @@ public record EpochHistory(
     }
 
     /**
-     * Returns the first moment to which an archived table is promised to be restorable.
+     * Returns the first point in time to which an archived table is promised to be restorable.
      *
-     * @param nowMillis the time by which windows end
+     * @param nowMillis the time against which expiry is measured
      */
     public static long promisedMicros(TableDescriptor table, long nowMillis, long wallMillis) {
         PointInTimeRecovery recovery = table.settings().recovery();
@@ -211,7 +230,10 @@ public record EpochHistory(
                                         : earliestMillis(recovery, nowMillis, wallMillis))));
     }
 
-    /** Returns the earliest moment that a setting allows, whichever clock has dated it. */
+    /**
+     * Returns the earliest point in time that a setting allows. It ignores a time of enabling that
+     * lies far in the future.
+     */
     static long earliestMillis(PointInTimeRecovery recovery, long nowMillis, long wallMillis) {
         long sinceMillis = AdminContext.pastMillis(recovery.sinceMillis(), wallMillis);
         return new PointInTimeRecovery(recovery.periodDays(), sinceMillis)
@@ -236,7 +258,10 @@ public record EpochHistory(
                 .distinct();
     }
 
-    /** Returns the moments from one on that an epoch has lost, and that no other has. */
+    /**
+     * Returns the ranges from {@code fromMicros} on that an epoch has lost, and that no other epoch
+     * has.
+     */
     public List<Loss> losses(
             EarlierEpoch earlier, TableId table, Optional<Window> current, long fromMicros) {
         if ((earlier.leftMillis() == 0 && !isLostToClock(earlier))
@@ -291,7 +316,7 @@ public record EpochHistory(
                 .stream();
     }
 
-    /** Returns why an epoch's moments cannot be offered. */
+    /** Returns why an epoch's restore points cannot be offered. */
     Optional<String> whyUnavailable(EarlierEpoch earlier) {
         EpochCheck check = checkOf(earlier);
         if (check.contents().orElse(null) instanceof Missing(String cause)) {
@@ -300,7 +325,10 @@ public record EpochHistory(
         return Optional.of(RestorableSpans.WRONG_CLOCK).filter(_ -> isLostToClock(earlier));
     }
 
-    /** Builds of level 10 have marked slow epochs. A short one is no loss. */
+    /**
+     * Returns whether a wrong clock makes the epoch's recovery windows unusable. Builds of feature
+     * level 10 flag an epoch whose clock was behind; a short one of these is no loss.
+     */
     private boolean isLostToClock(EarlierEpoch earlier) {
         int index = record.earlier().indexOf(earlier);
         long before = index > 0 ? record.earlier().get(index - 1).leftMillis() : 0;
@@ -308,7 +336,10 @@ public record EpochHistory(
         return earlier.leftMillis() == 0 ? length >= SLOW_MILLIS_MAX : isAheadOfClock(earlier);
     }
 
-    /** Returns whether the clock went back into the windows of an epoch when that was left. */
+    /**
+     * Returns whether the epoch's recovery windows end far beyond the time that the clock showed
+     * when the epoch was left.
+     */
     private boolean isAheadOfClock(EarlierEpoch earlier) {
         return earlier.isAheadOfClock(earlier.seen().untilMillis())
                 && checkOf(earlier).found().stream()
@@ -328,8 +359,8 @@ public record EpochHistory(
     }
 
     /**
-     * Returns whether the epoch was a short stay in a wrong place, from which the cluster has come
-     * back.
+     * Returns whether the epoch was written briefly to a wrong location, from which the cluster has
+     * returned.
      */
     boolean isBriefMisconfiguration(EarlierEpoch earlier) {
         return earlier.wasMissing()

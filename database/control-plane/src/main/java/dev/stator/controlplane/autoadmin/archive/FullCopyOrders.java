@@ -21,18 +21,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the node that takes each base that the archivist wants: the group's leader, whose replica
- * is whole. The order stays with that node while it works on it, also when the leader changes.
+ * Chooses the node that creates each full copy that the archiver wants: the group's leader, whose
+ * replica is intact. The order stays with that node while it works on it, also when the leader
+ * changes.
  *
- * <p>A base is ordered again only when its node has stopped working on it, and the archivist has
- * folded all that the node had uploaded by then and still wants it. So an object store that is away
- * causes no second base.
+ * <p>A full copy is ordered again only when its node has stopped working on it, and the archiver
+ * has compacted all that the node had uploaded by then and still wants it. So an object store that
+ * is down causes no second full copy.
  */
 final class FullCopyOrders {
-    /** For how long a node must have reported no work on a base before it is ordered again. */
+    /** For how long a node must have reported no work on a full copy before it is ordered again. */
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A tick looks at so many of the wanted groups. More orders are examined once a second. */
+    /**
+     * How many of the groups that need a full copy one tick examines. While there are more orders
+     * than this, they are examined only once a second.
+     */
     static final int EXAMINED_MAX = 2_048;
 
     private static final class CopyOrder {
@@ -66,7 +70,7 @@ final class FullCopyOrders {
         this.term = term;
     }
 
-    /** Returns whether a new order was made. */
+    /** Drops finished and failed orders, and returns whether it has issued a new one. */
     boolean advance(ArchiveStatus status) {
         if (orders.size() > EXAMINED_MAX
                 && context.nowNanos() - examinedAtNanos < SpoolPoll.INTERVAL_NANOS) {
@@ -74,7 +78,8 @@ final class FullCopyOrders {
         }
         examinedAtNanos = context.nowNanos();
         orders.keySet().removeIf(group -> !status.wantsFullCopy(group));
-        // Many orders ask the same of the manifest. The map is never iterated.
+        // Caches the manifest's answers, which are the same for many orders. The map is never
+        // iterated.
         Map<ConfirmedUploads, Boolean> known = new HashMap<>();
         Predicate<ConfirmedUploads> isCompacted =
                 uploads ->

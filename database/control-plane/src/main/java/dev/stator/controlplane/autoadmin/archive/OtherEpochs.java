@@ -30,25 +30,30 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Has the earlier epochs and those of adopted backups checked during one tenure, and records the
- * results.
+ * Requests checks of the earlier epochs and of the epochs of adopted backups during one term, and
+ * stores the results in the epoch record.
  *
- * <p>It also records how far the present epoch has come. A copy of the directories has that record
- * as it was when the copy was made, so both clusters know a moment up to which their histories are
- * the same.
+ * <p>It also records the progress of the current epoch. A copy of the data directories contains
+ * that record as it was at the time of the copy. So both clusters know a point in time up to which
+ * their histories are the same.
  */
 final class OtherEpochs {
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The progress is recorded after writes, and so often without them. */
+    /** The interval at which progress is recorded while there are no writes. */
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** In the long run it is recorded at most so often, since the archive keeps each version. */
+    /**
+     * The shortest average interval at which progress is recorded, since the archive keeps each
+     * version of the record.
+     */
     private static final long PROGRESS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final int PROGRESS_BURST = 60;
 
-    /** A former place that fails for so long, while the present one works, counts as missing. */
+    /**
+     * A former location that fails for this long, while the current one works, counts as missing.
+     */
     private static final long OUTAGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
     private record SortedWindows(Found found, List<Window> byLatest) {}
@@ -94,7 +99,9 @@ final class OtherEpochs {
     }
 
     /**
-     * @param status of the present epoch, once that is confirmed
+     * Collects the results of the checks, and records changes.
+     *
+     * @param status the status of the current epoch, once that is confirmed
      */
     void tick(Optional<ArchiveStatus> status, long checkRequest) {
         if (!claim.isSettled()) {
@@ -122,7 +129,10 @@ final class OtherEpochs {
         }
     }
 
-    /** Otherwise nobody could accept that a former store is gone. */
+    /**
+     * Treats an epoch as missing after a long outage of its former store. Otherwise an operator
+     * could never accept its loss.
+     */
     private void limitOutage(EarlierEpoch earlier, boolean isStoreUp) {
         EpochCheck check = history().checkOf(earlier);
         long nowNanos = context.nowNanos();
@@ -136,7 +146,10 @@ final class OtherEpochs {
         }
     }
 
-    /** Returns the time by which windows end, which no jump of the clock advances. */
+    /**
+     * Returns the time against which expiry is measured. A jump of the wall clock does not advance
+     * it.
+     */
     private long nowMillis() {
         return retentionMillis == 0
                 ? context.wallMillis()
@@ -247,7 +260,7 @@ final class OtherEpochs {
         }
     }
 
-    /** Returns how far the present epoch has come, if that is to be recorded now. */
+    /** Returns how far the current epoch has come, if that is to be recorded now. */
     private Optional<LastSeen> progress(ArchiveStatus status) {
         long nowNanos = context.nowNanos();
         RestorableSpans spans = status.spans();
@@ -284,7 +297,10 @@ final class OtherEpochs {
                 .toList();
     }
 
-    /** An epoch that has only what this cluster's nodes have uploaded is its history to the end. */
+    /**
+     * Returns the epoch's last seen state, updated by its check. An epoch that holds only uploads
+     * of this cluster's nodes is this cluster's history up to its end.
+     */
     private LastSeen seen(EarlierEpoch earlier) {
         LastSeen known = earlier.seen();
         Found found = history().checkOf(earlier).found().orElse(null);
@@ -323,7 +339,8 @@ final class OtherEpochs {
     }
 
     /**
-     * A table that was deleted while the clocks were ahead keeps that date after their correction.
+     * Returns whether the window belongs to a table that was deleted while the clocks were ahead.
+     * It keeps its late end after they are corrected.
      */
     private boolean hasEndedAhead(Window window, Found found) {
         long publishedMicros = TimeUnit.MILLISECONDS.toMicros(found.manifest().publishedMillis());
@@ -333,7 +350,8 @@ final class OtherEpochs {
     }
 
     /**
-     * Returns up to where the epoch was this cluster's when another tenure took it over, or zero.
+     * Returns the time at which the epoch's history diverged from this cluster's, because another
+     * cluster's term took it over; zero if that is unknown.
      */
     private long forkMillis(Found found) {
         List<ArchiveAssignment.ConfirmedUploads> nodes = poll.confirmedUploads();
@@ -343,7 +361,7 @@ final class OtherEpochs {
                 .containsAll(poll.reachableNodes())) {
             return 0;
         }
-        // The last tenure, since an earlier one may have had a clock that was ahead.
+        // Uses the last term, since an earlier one may have had a clock that was ahead.
         return found.ends().stream()
                 .filter(end -> end.isHistoryOf(nodes))
                 .mapToLong(end -> TimeUnit.MICROSECONDS.toMillis(end.latestMicros()))
@@ -415,7 +433,10 @@ final class OtherEpochs {
                 then);
     }
 
-    /** A deleted table has what its epochs have kept. */
+    /**
+     * Returns the earliest time to which the table must be restorable. It is zero for a deleted
+     * table, which gets whatever its epochs have kept.
+     */
     long promisedMicros(TableId table) {
         return context.tables()
                 .find(table)
@@ -425,7 +446,7 @@ final class OtherEpochs {
                 .orElse(0L);
     }
 
-    /** Returns whether an epoch may have this moment or later ones, and is not read yet. */
+    /** Returns whether an epoch may have this point in time or later ones, and is not read yet. */
     boolean isReading(long micros) {
         EpochHistory history = history();
         return context.host().oldArchives().isPresent()
@@ -442,7 +463,10 @@ final class OtherEpochs {
                                                 != earlier.seen().untilMillis());
     }
 
-    /** Returns the checks that have backups, or of whose windows the loss is not known. */
+    /**
+     * Returns the checks whose results matter: those of epochs that have backups or are not
+     * abandoned.
+     */
     Stream<EpochCheck> awaited() {
         EpochHistory history = history();
         return orders.stream()

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the record of the {@link ProtectedTables} current. With it, a tenure that begins while the
+ * Keeps the record of the {@link ProtectedTables} current. With it, a term that begins while the
  * object store is down can delete a table as its predecessor would have.
  */
 final class ProtectedTablesUpdater {

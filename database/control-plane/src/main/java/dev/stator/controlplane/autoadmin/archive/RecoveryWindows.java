@@ -8,14 +8,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Cuts and joins windows. */
+/** Clips, subtracts and joins recovery windows. */
 final class RecoveryWindows {
-    /** Consecutive moments, both ends included. */
+    /** A range of time that includes both ends. */
     record TimeRange(long fromMicros, long toMicros) {}
 
     private RecoveryWindows() {}
 
-    /** Returns the moments of a window from one up to another. */
+    /** Returns the restorable ranges of a window between two times. */
     static Stream<TimeRange> within(Window window, long fromMicros, long toMicros) {
         return without(
                 new TimeRange(
@@ -26,7 +26,7 @@ final class RecoveryWindows {
                         .toList());
     }
 
-    /** Returns the moments of a stretch that none of the others has. */
+    /** Returns the parts of a range that none of the others covers. */
     static Stream<TimeRange> without(TimeRange range, List<TimeRange> others) {
         List<TimeRange> rest = new ArrayList<>();
         long next = range.fromMicros();
@@ -39,7 +39,7 @@ final class RecoveryWindows {
         return rest.stream().filter(each -> each.fromMicros() <= each.toMicros());
     }
 
-    /** Returns the window of one or more stretches, which may overlap. */
+    /** Returns the window of one or more ranges, which may overlap. */
     static Window of(TableId table, List<TimeRange> ranges, boolean endsInGap) {
         long earliest = ranges.stream().mapToLong(TimeRange::fromMicros).min().orElseThrow();
         long latest = ranges.stream().mapToLong(TimeRange::toMicros).max().orElseThrow();

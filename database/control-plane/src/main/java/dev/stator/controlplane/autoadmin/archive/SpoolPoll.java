@@ -23,16 +23,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the storage nodes their orders, round after round, and holds their latest reports.
+ * Sends the storage nodes their orders in rounds, and holds their latest reports.
  *
- * <p>A round remembers what the archivist had told when it was sent. Only that manifest is held
- * against the round's reports: a later one may rightly be ahead of them, since a deposed archivist
- * can still publish.
+ * <p>A round remembers the archiver's status at the time when it was sent. Only that manifest is
+ * compared with the round's reports. A later one may rightly be ahead of them, since a deposed
+ * archiver can still publish.
  */
 final class SpoolPoll {
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** While somebody waits, rounds follow each other this closely for each node. */
+    /** The interval between urgent rounds, which is multiplied by the number of nodes. */
     private static final long URGENT_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** An answer that takes longer is ignored. */
@@ -53,7 +53,7 @@ final class SpoolPoll {
     private final long term;
     private final NavigableMap<Long, SpoolRound> rounds = new TreeMap<>();
 
-    /** A removed node keeps its entry for the tenure, since its last objects may be unfolded. */
+    /** A removed node keeps its entry for the term, since its last objects may be uncompacted. */
     private final NavigableMap<NodeId, SpoolAnswer> answers = new TreeMap<>();
 
     private final NavigableSet<NodeId> contradicting = new TreeSet<>();
@@ -116,7 +116,7 @@ final class SpoolPoll {
                 .toList();
     }
 
-    /** Returns the storage nodes that are not away. */
+    /** Returns the storage nodes that are not down. */
     List<NodeId> reachableNodes() {
         return storageNodes().stream()
                 .map(ClusterNode::node)

@@ -26,7 +26,9 @@ public final class SpoolReporter {
         this.host = host;
     }
 
-    /** Returns empty for orders that later ones have overtaken. */
+    /**
+     * Applies the orders and returns the spool's report; empty if later orders have overtaken them.
+     */
     public Optional<SpoolReported> apply(NodeId from, OrderSpool order) {
         if (order.term() < term
                 || (order.term() == term && from.equals(sender) && order.callId() < callId)) {
@@ -50,7 +52,10 @@ public final class SpoolReporter {
                 host.archive().map(ArchivePort::keyId).orElse(""));
     }
 
-    /** A node without a spool serves every demand at once, so that nobody waits for it. */
+    /**
+     * A node without a spool serves every upload request at once, so that auto-admin does not wait
+     * for it.
+     */
     private static ArchiveReport reportWithoutSpool(OrderSpool order) {
         return new ArchiveReport(
                 List.of(),

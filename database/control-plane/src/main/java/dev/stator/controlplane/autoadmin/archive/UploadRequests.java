@@ -18,15 +18,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Makes the archive settle on demand: the leaders of some tables and of the system group take
- * marks, all nodes upload, and the archivist folds that. One demand is under way at a time. Who
- * asks meanwhile shares the next one.
+ * Brings the archive up to date on request. For an upload request, the leaders of some tables and
+ * of the system group issue watermarks, all nodes upload, and the archiver compacts the uploads.
+ *
+ * <p>One request is in progress at a time. Callers that arrive meanwhile share the next one. A
+ * request is served when the manifest covers all that each reachable node had uploaded when it
+ * reported the request as done.
  */
 final class UploadRequests {
-    /** Who asks beyond this many does not wait. */
+    /** How many callers may wait. Any further one continues at once. */
     static final int WAITING_MAX = 1_000;
 
-    /** A demand that is not served by then is given up, and the rounds slow down again. */
+    /**
+     * A request that is not served within this time is abandoned, and the spools are polled at the
+     * normal rate again.
+     */
     static final long SERVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private record PendingFlush(
@@ -37,7 +43,7 @@ final class UploadRequests {
     private final long term;
     private final List<PendingFlush> waiting = new ArrayList<>();
 
-    /** What each node had uploaded when it first reported the present demand as served. */
+    /** What each node had uploaded when it first reported the current upload request as served. */
     private final Map<NodeId, List<Uploaded>> served = new TreeMap<>();
 
     private long requestId;
@@ -45,7 +51,7 @@ final class UploadRequests {
     private long begun;
     private long ended;
 
-    /** The tables of the next demand. */
+    /** The tables of the next upload request. */
     private final Set<TableId> wanted = new TreeSet<>();
 
     private boolean areAllWanted;
@@ -58,17 +64,17 @@ final class UploadRequests {
         this.term = term;
     }
 
-    /** Returns the number that orders carry. */
+    /** Returns the number of the latest request, which the spools' orders carry. */
     long requestId() {
         return requestId;
     }
 
-    /** Returns the tables that were named for the demand that is under way. */
+    /** Returns the tables that were named for the upload request that is in progress. */
     List<TableId> awaited() {
         return isInProgress() ? tables : List.of();
     }
 
-    /** Returns the tables that orders carry. None stands for all. */
+    /** Returns the tables that the spools' orders name. An empty list means all tables. */
     List<TableId> ordered() {
         return isForAll ? List.of() : tables;
     }
@@ -81,7 +87,9 @@ final class UploadRequests {
         return !isInProgress() && wanted.isEmpty() && waiting.isEmpty();
     }
 
-    /** Asks for a new demand, and returns its number. Numbers rise, also from tenure to tenure. */
+    /**
+     * Asks for a new upload request, and returns its number. Numbers rise, also from term to term.
+     */
     long request(TableId table) {
         wanted.add(table);
         return PartitionCall.idInTerm(term, begun + 1);
@@ -92,14 +100,17 @@ final class UploadRequests {
         request(TableId.NONE);
     }
 
-    /** Runs the action when a demand that begins after this call has ended, or the time is over. */
+    /**
+     * Runs the action when an upload request that begins after this call has ended, or the time is
+     * over.
+     */
     void flush(TableId table, long waitNanos, Runnable then) {
         long next = begun + 1;
         request(table);
         await(table, () -> ended >= next, waitNanos, then);
     }
 
-    /** Makes demand after demand until the condition holds or the time is over. */
+    /** Issues upload requests until the condition holds or the wait times out. */
     void await(TableId table, BooleanSupplier isDone, long waitNanos, Runnable then) {
         if (waiting.size() >= WAITING_MAX || isDone.getAsBoolean()) {
             context.next(then);
@@ -109,7 +120,10 @@ final class UploadRequests {
     }
 
     /**
-     * @param status that of an open epoch, or empty
+     * Ends the current request if it is served, releases waiting callers, and begins the next
+     * request.
+     *
+     * @param status the status of the open epoch; empty if there is none
      */
     void advance(Optional<ArchiveStatus> status) {
         if (isInProgress()

@@ -1,6 +1,6 @@
 /**
  * Directs the archive: claims its epoch, gives the spools their orders, and passes their reports to
- * the archivist. {@code ArchiveAdmin} is the entry point.
+ * the archiver. {@code ArchiveAdmin} is the entry point.
  */
 @NullMarked
 package dev.stator.controlplane.autoadmin.archive;

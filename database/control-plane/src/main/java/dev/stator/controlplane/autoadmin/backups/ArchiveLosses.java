@@ -30,14 +30,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Judges which backups and windows are lost, and lists them for operators.
+ * Determines which backups and recovery windows are lost, and lists them for operators.
  *
- * <pre>
- * available  becomes lost when a check misses items of its moment, or the node has no archive
- * lost       becomes available when they read well, and is given up when an operator accepts that
- * </pre>
+ * <ul>
+ *   <li>An available backup becomes lost when a check misses items of its restore point, or the
+ *       node has no archive.
+ *   <li>A lost backup becomes available again when the items are readable. Its loss is final once
+ *       an operator accepts it.
+ * </ul>
  *
- * Until this tenure has a verdict, the record stands. So an outage changes no state.
+ * <p>Until this term has a verdict, the stored state applies. So an outage changes no state.
  */
 final class ArchiveLosses {
     private static final String WINDOW = "window-";
@@ -48,7 +50,7 @@ final class ArchiveLosses {
             new ApiError.ResourceInUse(
                     "The archive has not stored the acceptance yet, and keeps trying: repeat the command");
 
-    /** A record holds so much of a cause. */
+    /** The longest cause that a record stores. */
     private static final int CAUSE_LENGTH_MAX = 500;
 
     private final AdminContext context;
@@ -63,13 +65,16 @@ final class ArchiveLosses {
         this.records = context.records().backups();
     }
 
-    /** Returns the backup in the state that the last check gives it. Its record follows. */
+    /**
+     * Returns the backup in the state that the last check gives it. The stored record is updated
+     * later.
+     */
     Backup withVerdict(Backup backup) {
         if (backup.isGone() || held.holds(backup)) {
             return backup;
         }
         if (backup.isLost() && backup.restorePoint().isEmpty()) {
-            // The table was deleted before the present epoch had it.
+            // The table was deleted before the current epoch had it.
             return archive.lastEarlierRestorePoint(backup.table().id())
                     .map(last -> shortAt(backup, last))
                     .orElse(backup);
@@ -126,12 +131,15 @@ final class ArchiveLosses {
                 && withVerdict(backup).isLost() != backup.isLost();
     }
 
-    /** Returns whether all lost windows are known. Otherwise the first ones are on record. */
+    /** Returns whether all lost windows are known. Otherwise only those in the epoch record are. */
     private boolean isComplete() {
         return archive.status().isPresent() || archive.knowsAllLosses();
     }
 
-    /** The first deletion that waits is listed whatever the limit, since the alarm names it. */
+    /**
+     * Lists the losses. The first held deletion is listed whatever the limit, since the alarm names
+     * it.
+     */
     LossListing list(int limit) {
         List<Backup> all = records.all().stream().map(this::withVerdict).toList();
         List<Backup> lost = all.stream().filter(Backup::isLost).toList();
@@ -176,14 +184,17 @@ final class ArchiveLosses {
                                                         + held.causeOf(backup))));
     }
 
-    /** Returns the table whose lost moments the list has under this identifier. */
+    /** Returns the table whose lost points in time the list has under this identifier. */
     Optional<TableId> findWindow(String id) {
         return windows().keySet().stream()
                 .filter(table -> id.equals(WINDOW + table.value()))
                 .findFirst();
     }
 
-    /** Without an archive the whole window is given up, which ends point-in-time recovery. */
+    /**
+     * Accepts the losses in a table's recovery window. Without an archive the entire window is
+     * lost, so this disables point-in-time recovery.
+     */
     void acceptWindow(TableId table, Consumer<AdminResponse> reply) {
         String detail = listed(table, windows().getOrDefault(table, "")).detail();
         Runnable onStored =
@@ -214,7 +225,7 @@ final class ArchiveLosses {
                 && record.status() != TableStatus.DELETING;
     }
 
-    /** Returns for each table which of its moments are lost, and why. */
+    /** Returns for each table which of its points in time are lost, and why. */
     private NavigableMap<TableId, String> windows() {
         NavigableMap<TableId, String> details = new TreeMap<>();
         if (!archive.isAvailable()) {

@@ -22,14 +22,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Answers the requests about backups during one tenure. A backup moves no data: it is a record, and
- * a pin of one moment in the archive. {@link BackupMaintenance} makes it available.
+ * Answers the requests about backups during one term. A backup moves no data: it is a record, and a
+ * pin of one point in time in the archive. {@link BackupMaintenance} makes it available.
  */
 public final class BackupAdmin {
     /** How long an answer waits, from the request's arrival. A router waits 5 seconds. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** For so long after its start a tenure lets a list of losses wait for the archive. */
+    /**
+     * For this long after a term has loaded the records, a listing of losses waits for the archive
+     * to be read.
+     */
     private static final long FIRST_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -118,7 +121,10 @@ public final class BackupAdmin {
         context.submit(new BackupTask.Adopt(context, rules, backup, reply), reply);
     }
 
-    /** Below the feature level only the manifest knows of losses. */
+    /**
+     * Returns whether a request must wait for the manifest. Below the feature level that records
+     * losses, only the manifest shows them.
+     */
     private boolean awaitsManifest(long deadlineNanos) {
         return !losses.areRecorded()
                 && !records.all().isEmpty()
@@ -145,7 +151,7 @@ public final class BackupAdmin {
                 response -> {
                     if (response instanceof AdminResponse.Backups created
                             && context.host().canFlushToNow()) {
-                        // Clients of the service count on a small backup being available at once.
+                        // Clients of DynamoDB count on a small backup being available at once.
                         Backup.Key key = created.backups().getFirst().key();
                         archive.flushUntil(
                                 created.backups().getFirst().table().id(),
@@ -172,7 +178,10 @@ public final class BackupAdmin {
                 found.subList(0, Math.min(found.size(), limit)), found.size() > limit);
     }
 
-    /** A new tenure waits for its first look at the archive, lest it call a lost window whole. */
+    /**
+     * Lists the losses. A new term first waits until it has read the archive, so that it does not
+     * report a lost recovery window as intact.
+     */
     private void listLosses(
             ControlCall.ListLosses call, long deadlineNanos, Consumer<AdminResponse> reply) {
         if (archive.knowsAllLosses()

@@ -17,36 +17,45 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Takes one backup from its first record to its last, during one tenure. A new tenure repeats the
- * present step with a demand of its own.
+ * Drives the creation of one backup during one term. The backup must contain every write that was
+ * acknowledged before the call, although the partitions' clocks differ and the archive lags behind.
+ * It passes three steps, and then is available or has failed:
  *
- * <pre>
- * no moment  it waits until all keys of the table have a mark from a demand after the call. The
- *            archive then has every write that was acknowledged before the call. The moment is
- *            the later of the call's time and the highest timestamp in the archive
- * a moment   it waits until the pinned moment is whole, and the archive has the record with that
- *            moment. If the moment falls into a gap, it takes a later one
- * a check    it waits until the archivist has found the objects in the store. If one is missing,
- *            the moment is not whole any more
- * available  or failed
- * </pre>
+ * <ol>
+ *   <li>It waits until all keys of the table have a watermark from an upload request that began
+ *       after the call. The archive then has every such write. The restore point is the later of
+ *       the call's time and the highest timestamp in the archive.
+ *   <li>It waits until the pinned restore point is intact, and the archive has the record that
+ *       names it. If the restore point falls into a gap, it chooses a later one.
+ *   <li>It waits until the archiver has found the objects in the store. If one is missing, the
+ *       restore point is no longer intact.
+ * </ol>
  *
- * A system backup waits for the last marks of its deleted table, and takes the window's end.
- * Without those marks it is short, and without a window it is lost.
+ * <p>A new term repeats the current step with an upload request of its own.
+ *
+ * <p>A system backup waits for the last watermarks of its deleted table, and uses the end of the
+ * recovery window. Without those watermarks it is <em>short</em>: it may lack the last writes.
+ * Without a window it is lost.
  */
 final class BackupCreation {
     /**
-     * A partition without a leader gives no last mark. Once the archive has worked for so long
-     * after the deletion, nothing more is expected.
+     * A partition without a leader gives no last watermark. Once the archive has worked for this
+     * long after the deletion, nothing more is expected.
      */
     static final long LAST_WATERMARKS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** Demands are spaced by this part of the time that the present step has taken. */
+    /**
+     * The interval between upload requests is the time that the current step has taken, divided by
+     * this.
+     */
     private static final int REQUEST_SPACING = 4;
 
     private static final long REQUEST_INTERVAL_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** A whole system backup is dated back by at most this, since its expiry moves along. */
+    /**
+     * The creation time of a complete system backup is moved back by at most this much, since its
+     * expiry moves with it.
+     */
     private static final long SKEW_MILLIS_MAX = TimeUnit.HOURS.toMillis(2);
 
     private static final long MICROS_PER_MILLI = 1_000;
@@ -56,7 +65,7 @@ final class BackupCreation {
     private final BackupRules rules;
     private final Backup backup;
 
-    /** The first demand after the record was written or read. */
+    /** The first upload request after the record was written or read. */
     private final long uploadRequest;
 
     private final FullCopyWait fullCopyWait;
@@ -64,7 +73,10 @@ final class BackupCreation {
     private long requestedNanos;
     private long expectsSinceNanos;
 
-    /** The demand for the check of its objects, or zero while the archive lacks the backup. */
+    /**
+     * The number of the request to check the backup's objects; zero while the archive lacks the
+     * backup.
+     */
     private long checkRequest;
 
     BackupCreation(AdminContext context, ArchiveAdmin archive, BackupRules rules, Backup backup) {
@@ -83,7 +95,7 @@ final class BackupCreation {
         return backup;
     }
 
-    /** Asks for uploads, and notes outages and the progress of bases. */
+    /** Asks for uploads, and notes outages and the progress of full copies. */
     void tick() {
         long nowNanos = context.nowNanos();
         if (archive.status().filter(this::isArchived).isEmpty()) {
@@ -123,8 +135,9 @@ final class BackupCreation {
     }
 
     /**
-     * A system backup is short if its moment lies before its date. The two come from different
-     * clocks, so the last marks decide, and the date gives way.
+     * Adjusts the creation time of a system backup, which counts as short if its restore point lies
+     * before that time. The two times come from different clocks. So the last watermarks decide
+     * whether it is short, and the creation time is set to match.
      */
     private static Backup withCreationTime(Backup next, ArchiveStatus status) {
         if (next.type() != Backup.Type.SYSTEM || !next.isCreating()) {
@@ -132,7 +145,7 @@ final class BackupCreation {
         }
         long micros = next.restorePoint().orElseThrow().atMicros();
         long millis = Math.floorDiv(micros, MICROS_PER_MILLI);
-        // A date far below the moment is that of a clock that was behind.
+        // A creation time far before the restore point comes from a clock that was behind.
         long created =
                 millis - next.createdMillis() > SKEW_MILLIS_MAX ? millis : next.createdMillis();
         RestorableSpans.TableProgress progress = status.spans().progressOf(next.table().id());
@@ -191,7 +204,7 @@ final class BackupCreation {
         RestorableSpans.TableProgress progress = status.spans().progressOf(table);
         Optional<ArchiveStatus.Window> window = status.windowOf(table);
 
-        // A clock that was ahead may have given the date or the moment.
+        // The creation time or the restore point may come from a clock that was ahead.
         long limitMicros =
                 Math.max(context.wallMillis() * MICROS_PER_MILLI, progress.highestMicros())
                         + TimeRecord.SHORT_JUMP_MICROS;
@@ -220,7 +233,7 @@ final class BackupCreation {
     private Optional<Backup.State> nextOfDeleted(
             ArchiveStatus status, Optional<RestorePoint> restorePoint) {
         TableId table = backup.table().id();
-        // A moment that was chosen stays, since no other has as many writes.
+        // A restore point that was chosen stays, since no other includes as many writes.
         Optional<String> damage =
                 backup.restorePoint()
                         .map(known ->
@@ -242,7 +255,8 @@ final class BackupCreation {
                 status.spans().losses().stream()
                         .filter(loss -> loss.table().equals(table) && recordsLosses())
                         .toList();
-        // Damaged moments count too, because they come back when their objects read well.
+        // Damaged ranges count too, because they are restorable again once their objects are
+        // readable.
         Predicate<Long> isKept =
                 micros ->
                         window.filter(known -> known.contains(micros)).isPresent()
@@ -277,7 +291,7 @@ final class BackupCreation {
         return context.records().level() >= FeatureLevel.LOSSES;
     }
 
-    /** Returns whether the window has gone past a moment without having it. */
+    /** Returns whether the window has gone past a point in time without having it. */
     private static boolean isMissed(Optional<ArchiveStatus.Window> window, long micros) {
         return window.filter(known -> known.latestMicros() >= micros && !known.contains(micros))
                 .isPresent();

@@ -29,10 +29,10 @@ import java.util.stream.Stream;
 /**
  * Changes the records of backups on auto-admin's own behalf, by one task at a time. It completes
  * those that are being created, begins the system backups of deleted tables, records losses, and
- * removes what has expired. It also tells the archive which moments to keep.
+ * removes what has expired. It also tells the archive which points in time to keep.
  */
 final class BackupMaintenance {
-    /** How long the record of a failed backup tells the reason, from its creation. */
+    /** How long after its creation the record of a failed backup is kept, to show the reason. */
     static final long FAILED_KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     /** How long a backup shows as DELETED after an operator has accepted its loss. */
@@ -61,7 +61,9 @@ final class BackupMaintenance {
     private long reviewedNanos;
     private long lossesCheckedNanos;
 
-    /** The time that expiry goes by, as of the last review; zero while it is unknown. */
+    /**
+     * The time against which expiry is measured, as of the last review; zero while it is unknown.
+     */
     private long retentionMillis;
 
     private long loggedLosses;
@@ -85,8 +87,9 @@ final class BackupMaintenance {
     }
 
     /**
-     * A backup without a moment pins its time, which brings its table into the archive. That is the
-     * first microsecond of a millisecond, so the archive does not freeze the later moment with it.
+     * Returns the pins of all backups. A backup without a restore point pins its creation time,
+     * which brings its table into the archive. That pin is the first microsecond of a millisecond,
+     * so the archive does not freeze the backup's later restore point with it.
      */
     List<ArchiveAssignment.Pin> pins() {
         long epoch = context.records().epoch().epoch();
@@ -102,7 +105,10 @@ final class BackupMaintenance {
         return pins;
     }
 
-    /** An epoch that was left keeps the pins of its last manifest. */
+    /**
+     * Returns the backup's pin in the current epoch. An earlier epoch keeps the pins of its last
+     * manifest.
+     */
     private static Optional<ArchiveAssignment.Pin> pinOf(Backup backup, long epoch) {
         Optional<ArchiveAssignment.Pin> pin =
                 backup.restorePoint()
@@ -308,8 +314,8 @@ final class BackupMaintenance {
     }
 
     /**
-     * Returns a backup that has expired, or the oldest where those that no client owns are too
-     * many.
+     * Returns a backup to remove: an expired one, or the oldest if there are too many backups that
+     * no client owns.
      */
     private Optional<Backup> surplus() {
         List<Backup> unowned =
@@ -343,8 +349,8 @@ final class BackupMaintenance {
     }
 
     /**
-     * A clock that was behind has dated a backup before its moment, which does not shorten its
-     * life.
+     * Returns whether the backup has expired. If a clock that was behind dated it before its
+     * restore point, the expiry is delayed by the difference.
      */
     private boolean hasExpired(Backup backup) {
         if (backup.state() instanceof Backup.LossAccepted accepted) {

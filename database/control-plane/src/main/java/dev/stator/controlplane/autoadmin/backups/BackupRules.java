@@ -22,15 +22,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Says which backups may be created, deleted and restored, and why not. */
+/** Decides which backups may be created, deleted and restored, and why not. */
 final class BackupRules {
-    /** The bound for an account's own backups, and again for its system backups and failed ones. */
+    /**
+     * How many user backups an account may have. The same bound applies separately to its system
+     * backups and failed ones.
+     */
     static final int PER_ACCOUNT_MAX = 1_000;
 
-    /** The same for the cluster, in bytes of records. Auto-admin holds them all in memory. */
+    /**
+     * The cluster's bound for each of these two kinds, in bytes of records. Auto-admin holds them
+     * all in memory.
+     */
     static final long BYTES_MAX = 16 << 20;
 
-    /** A backup waits until the clocks have reached its moment, but not for longer than this. */
+    /**
+     * A backup waits until the clocks have reached its point in time, but not for longer than this.
+     */
     private static final long AHEAD_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
 
     /** A backup that is not available after this time can be deleted. */
@@ -59,7 +67,9 @@ final class BackupRules {
         this.records = context.records().backups();
     }
 
-    /** Returns whether a client has made the backup, and it counts against the client's bound. */
+    /**
+     * Returns whether a client has created the backup, and it counts against the client's bound.
+     */
     static boolean isUserOwned(Backup backup) {
         return backup.type() == Backup.Type.USER && !backup.isGone();
     }
@@ -125,7 +135,10 @@ final class BackupRules {
                                         + " MiB: delete some backups"));
     }
 
-    /** Returns why no moment in the near future has all writes of the table. */
+    /**
+     * Returns an explanation if the table has writes with timestamps so far in the future that a
+     * backup cannot wait for them.
+     */
     Optional<String> aheadOfClock(TableId table) {
         long highestMillis =
                 TimeUnit.MICROSECONDS.toMillis(spans().progressOf(table).highestMicros());
@@ -157,7 +170,9 @@ final class BackupRules {
     }
 
     /**
-     * @param backup as {@link ArchiveLosses} has judged it
+     * Returns why the backup cannot be restored.
+     *
+     * @param backup the backup in the state that {@link ArchiveLosses} has determined
      */
     Optional<ApiError> refusalToRestore(Backup backup) {
         if (backup.state() instanceof Backup.LossAccepted accepted) {
@@ -212,7 +227,10 @@ final class BackupRules {
                         .equals(Optional.of(backup.key()));
     }
 
-    /** Marks the backup as in use before a table's record says so. The result ends that. */
+    /**
+     * Marks the backup as in use before the target table's record exists. The returned action
+     * releases it.
+     */
     Runnable reserve(Backup backup) {
         reserved.add(backup.key());
         return () -> reserved.remove(backup.key());

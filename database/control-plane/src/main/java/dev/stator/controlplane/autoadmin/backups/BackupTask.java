@@ -22,7 +22,7 @@ abstract class BackupTask extends ClientTask {
         this.rules = rules;
     }
 
-    /** Goes on once the records are loaded. */
+    /** Decides on the change, once the records are loaded. */
     abstract void decide();
 
     @Override
@@ -112,7 +112,10 @@ abstract class BackupTask extends ClientTask {
         }
     }
 
-    /** Gives up a backup that is lost when the task's turn comes, and with it its pin. */
+    /**
+     * Accepts the loss of a backup and releases its pin, if the backup is still lost when the task
+     * runs.
+     */
     static final class AcceptLoss extends BackupTask {
         private final ArchiveLosses losses;
         private final String id;

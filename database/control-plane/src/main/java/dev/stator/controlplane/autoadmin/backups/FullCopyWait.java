@@ -8,17 +8,17 @@ import dev.stator.replication.GroupId;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how long a deleted table keeps its replicas for the bases that would make its system
- * backup whole. A table of which the archive has no moment waits on; see {@link HeldDeletions}.
+ * Decides how long a deleted table keeps its replicas for the full copies that would complete its
+ * system backup. A table without any restore point waits longer; see {@link HeldDeletions}.
  */
 final class FullCopyWait {
-    /** The wait without progress. */
+    /** The longest wait without progress. */
     private static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /**
-     * The same while a base that was ordered within that wait is under way, also one of another
-     * table, which may be ahead in a queue. A shard with busy clients reads 6 MiB a second, so one
-     * base of 10 GiB takes half of this.
+     * The longest wait without progress while a full copy is in progress that was ordered within
+     * {@link #STALLED_NANOS}. Another table's copy counts too, since it may be ahead in a queue. A
+     * shard with busy clients reads 6 MiB a second, so a copy of 10 GiB takes half of this time.
      */
     private static final long IN_PROGRESS_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -30,7 +30,7 @@ final class FullCopyWait {
     private final TableId table;
     private final long uploadRequest;
 
-    // Only a new minimum is progress, so the wait ends also where bases are lost again and again.
+    // Only a new minimum is progress, so the wait ends also where full copies are lost repeatedly.
     private long fewestOfAll = Long.MAX_VALUE;
     private long fewestOfTable = Long.MAX_VALUE;
 
@@ -38,7 +38,10 @@ final class FullCopyWait {
     private long workedNanos;
 
     /**
-     * @param uploadRequest one for the table's marks that began in this tenure, after the deletion
+     * Begins the wait.
+     *
+     * @param uploadRequest an upload request for the table that began in this term, after the
+     *     deletion
      */
     FullCopyWait(AdminContext context, ArchiveAdmin archive, TableId table, long uploadRequest) {
         this.context = context;
@@ -66,7 +69,10 @@ final class FullCopyWait {
         }
     }
 
-    /** An archive that has not opened yet may still want a base. */
+    /**
+     * Returns whether the wait continues. An archive that has not opened yet may still need a full
+     * copy.
+     */
     boolean isWaiting() {
         return context.nowNanos() - workedNanos < OUTAGE_NANOS
                 && !isStalled()
@@ -79,14 +85,17 @@ final class FullCopyWait {
         if (context.nowNanos() - progressedNanos < STALLED_NANOS) {
             return false;
         }
-        // A base that has come since the last tick has no order any more.
+        // A full copy that has arrived since the last tick has no order any more.
         archive.status().ifPresent(this::noteProgress);
         boolean isInProgress = archive.awaitsFullCopyOrderedBefore(progressedNanos + STALLED_NANOS);
         return context.nowNanos() - progressedNanos
                 >= (isInProgress ? IN_PROGRESS_NANOS : STALLED_NANOS);
     }
 
-    /** The wanted bases are not known yet after a takeover, or of a table that is new to it. */
+    /**
+     * Returns whether the archiver has yet to determine which full copies the table needs, as after
+     * a takeover or for a newly archived table.
+     */
     private boolean lacksTable(ArchiveStatus status) {
         return status.windowOf(table).isEmpty()
                 && status.spans().progressOf(table).uploadRequest() < uploadRequest

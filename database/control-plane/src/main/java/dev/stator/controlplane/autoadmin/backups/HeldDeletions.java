@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The deletions that would destroy the only copy of a table with point-in-time recovery. Each waits
- * until the archive has a moment of the table, or an operator gives its system backup up.
+ * until the archive has a restore point of the table, or an operator accepts the loss of its system
+ * backup.
  */
 final class HeldDeletions {
     /** A shorter wait is usual, and is not listed. */
@@ -44,7 +45,10 @@ final class HeldDeletions {
         return all().filter(backup -> idOf(backup).equals(id)).findFirst();
     }
 
-    /** A released client gives up every loss of the other kinds for {@code accept-loss --all}. */
+    /**
+     * Lists the held deletions as short backups, because released clients accept every loss of the
+     * other kinds with {@code accept-loss --all}.
+     */
     Stream<Loss> listed() {
         return all().filter(backup ->
                         Math.abs(context.wallMillis() - backup.createdMillis())

@@ -1,4 +1,4 @@
-/** Creates, lists, deletes and restores backups, which are pinned moments of the archive. */
+/** Creates, lists, deletes and restores backups, which are pinned points in time of the archive. */
 @NullMarked
 package dev.stator.controlplane.autoadmin.backups;
 

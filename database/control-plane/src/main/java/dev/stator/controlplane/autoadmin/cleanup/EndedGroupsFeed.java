@@ -7,9 +7,9 @@ import dev.stator.protocol.messages.MetadataMessage.GroupsEnded;
 import dev.stator.protocol.partitions.GroupRanges;
 import java.util.concurrent.TimeUnit;
 
-/** Tells nodes which groups have ended, slice by slice, so that they can forget those groups. */
+/** Tells nodes which groups have ended, page by page, so that they can forget those groups. */
 public final class EndedGroupsFeed {
-    /** How long one slice is sent. Every shard of a node reports once in that time. */
+    /** How long one page is sent. Every shard of a node reports once in that time. */
     private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final AdminContext context;

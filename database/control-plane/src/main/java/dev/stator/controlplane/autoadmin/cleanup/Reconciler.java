@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Reconciler {
     /**
-     * The period of refreshes. They find a table whose creation took effect after it was given up.
+     * The period of refreshes. They find a table whose creation took effect after auto-admin
+     * stopped waiting for it.
      */
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -58,7 +59,7 @@ public final class Reconciler {
                                 }));
     }
 
-    /** Takes a node's report that it has this replica. */
+    /** Handles a node's report that it has this replica. */
     public void onReplicasReported(GroupReplica replica) {
         if (isOrphan(replica) && orphans.size() < ORPHANS_MAX) {
             orphans.add(replica);

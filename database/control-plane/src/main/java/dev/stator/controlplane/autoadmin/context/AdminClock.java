@@ -19,7 +19,7 @@ public final class AdminClock {
         return wallMillis;
     }
 
-    /** Returns an identifier that no tenure of this process has used. */
+    /** Returns an identifier that no term of this process has used. */
     long newCallId() {
         return ++lastCallId;
     }

@@ -37,8 +37,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What the features of the control plane share during one tenure: time, sending, the cluster's
- * records, the reports of nodes, the feed of MemDS and the journal. It knows no feature; a change
+ * What the features of the control plane share during one term: time, sending, the cluster's
+ * records, the reports of nodes, the feed of MemDS and the event log. It knows no feature; a change
  * of the records reaches them through the {@link Listener}.
  */
 public final class AdminContext {
@@ -50,7 +50,7 @@ public final class AdminContext {
 
     private static final AdminResponse NOT_LEADER = new AdminResponse.NotLeader(Optional.empty());
 
-    /** The parts of the context that outlast a tenure. */
+    /** The parts of the context that outlast a term. */
     public record Environment(
             Address self,
             List<ClusterNode> initialNodes,
@@ -62,7 +62,7 @@ public final class AdminContext {
             AdminHost host,
             Consumer<Envelope> send) {}
 
-    /** Is told of the records after each write and after each reload. */
+    /** Is notified of the records after each write and after each reload. */
     public interface Listener {
         /** Called when a table's record was read or written. */
         void changed(TableRecord record);
@@ -143,7 +143,10 @@ public final class AdminContext {
         return environment.clock().wallMillis();
     }
 
-    /** Returns the time of something past, or zero if a clock that was far ahead has given it. */
+    /**
+     * Returns the timestamp of a past event, or zero if it lies far in the future because a clock
+     * was ahead.
+     */
     public long pastMillis(long millis) {
         return pastMillis(millis, wallMillis());
     }
@@ -251,7 +254,7 @@ public final class AdminContext {
     }
 
     /**
-     * Returns the reply for a request that has changed nothing. If the tenure ends before it is
+     * Returns the reply for a request that has changed nothing. If the term ends before it is
      * called, the client is sent to the next leader.
      */
     public Consumer<AdminResponse> redirectedAtEnd(Consumer<AdminResponse> reply) {
@@ -264,7 +267,7 @@ public final class AdminContext {
         };
     }
 
-    /** Answers the clients that still wait, because the tenure ends. */
+    /** Answers the clients that still wait, because the term ends. */
     public void end() {
         changeQueue().abandon();
         while (!unanswered.isEmpty()) {
@@ -298,19 +301,19 @@ public final class AdminContext {
         changeQueue().submit(new ChangeTask(this, table, change, done));
     }
 
-    /** Tells the features that the current task has written this record. */
+    /** Notifies the features that the current task has written this record. */
     public void changed(TableRecord record) {
         replicas.put(record.table());
         listener.changed(record);
     }
 
-    /** Tells the features that the current task has removed the table's record. */
+    /** Notifies the features that the current task has removed the table's record. */
     public void removed(TableId table) {
         replicas.remove(table);
         listener.removed(table);
     }
 
-    /** Tells the features that the current task has read or written the list of nodes. */
+    /** Notifies the features that the current task has read or written the list of nodes. */
     public void nodesChanged() {
         NodeList nodes = records.nodes();
         feed.setNodes(nodes.nodes());
@@ -321,7 +324,7 @@ public final class AdminContext {
         }
     }
 
-    /** Reads all records for the current task, and tells the features of them. */
+    /** Reads all records for the current task, and notifies the features of them. */
     public void load(Runnable then) {
         List<TableId> before = tables().all().stream().map(TableRecord::id).toList();
         records.load(

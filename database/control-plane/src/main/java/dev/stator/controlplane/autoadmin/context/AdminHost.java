@@ -50,18 +50,18 @@ public interface AdminHost {
     int shardsOfEachTable();
 
     /**
-     * Answers a question about the replicas of this node.
+     * Answers a request about the replicas of this node.
      *
-     * @param reply only sends a message, so any thread may call it that may send
+     * @param reply only sends a message, so any thread that may send messages may call it
      */
     void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply);
 
-    /** Returns the node's spool and archivist; empty if the node has no archive. */
+    /** Returns the node's spool and archiver; empty if the node has no archive. */
     Optional<ArchivePort> archive();
 
     /**
-     * Returns whether the archive can settle the present moment on demand, because all nodes have
-     * one clock.
+     * Returns whether an upload request can bring the archive up to the current time, because all
+     * nodes share one clock.
      */
     boolean canFlushToNow();
 

@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
  *
  * @param routerCacheNanos how long a router may still use a table's old state after every MemDS
  *     node knows the new one; zero if MemDS notifies all routers
- * @param logReplicaAfterNanos how long a node is away before log replicas stand in for its replicas
- * @param replaceAfterNanos how long a node is away before its replicas move permanently
+ * @param logReplicaAfterNanos how long a node is down before log replicas take over the votes of
+ *     its replicas
+ * @param replaceAfterNanos how long a node is down before its replicas move permanently
  * @param roundTripNanos the longest round trip between two zones; zero if they are near each other
  */
 public record AdminPeriods(

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The port from auto-admin to the spool and the archivist of its own node. Auto-admin's thread
- * calls it, so no method may block: each hands a value to another thread, or returns the last one
- * that such a thread has left.
+ * The port from auto-admin to the spool and the archiver of its own node. Auto-admin's thread calls
+ * it, so no method may block: each hands a value to another thread, or returns the last one that
+ * such a thread has left.
  */
 public interface ArchivePort {
     /**
@@ -23,8 +23,8 @@ public interface ArchivePort {
     String displayLocation();
 
     /**
-     * Returns the archive's place by a name that holds under any later configuration, and then
-     * other places in which this node may have earlier epochs.
+     * Returns the archive's location, by a name that stays valid under any later configuration.
+     * Other locations follow in which this node may have earlier epochs.
      */
     List<String> locations();
 
@@ -34,18 +34,21 @@ public interface ArchivePort {
     /** Gives the node's spool its orders. */
     void apply(ArchiveOrders orders);
 
-    /** Returns the present state of the node's spool. */
+    /** Returns the current state of the node's spool. */
     ArchiveReport report();
 
     /** Returns a random number. It must differ between clusters that were copied from one. */
     long newToken();
 
-    /** Starts the archivist or changes its assignment. It folds vouched objects without delay. */
+    /**
+     * Starts the archiver or changes its assignment. It compacts log objects as soon as their nodes
+     * have confirmed them.
+     */
     void assign(ArchiveAssignment assignment);
 
-    /** Stops the archivist, because the tenure has ended. */
+    /** Stops the archiver, because the term has ended. */
     void stopArchiver();
 
-    /** Returns what the archivist has last told; empty before its first step. */
+    /** Returns the archiver's latest status; empty before its first step. */
     Optional<ArchiveStatus> status();
 }

@@ -16,6 +16,10 @@ import java.util.function.Consumer;
 /**
  * A change that a client has requested. The task decides on the records as they are when its turn
  * comes. If its write meets a conflict, it reloads the records and decides again.
+ *
+ * <p>The client gets one answer. Until {@link #beginWriting}, the task may redirect or throttle the
+ * client, and then never writes the change. If the term ends during the write, the client learns
+ * that the outcome is unknown.
  */
 public abstract class ClientTask implements ChangeQueue.Task {
     /**
@@ -55,7 +59,8 @@ public abstract class ClientTask implements ChangeQueue.Task {
     /**
      * Marks the point from which the change may have taken effect.
      *
-     * @return false if the client was already told that nothing was done; the task has then ended
+     * @return false if the client was already informed that nothing was done; the task has then
+     *     ended
      */
     protected boolean beginWriting() {
         if (answered) {

@@ -17,14 +17,16 @@ import java.util.Set;
  * What is known of an epoch that the cluster reads, and does not write.
  *
  * @param contents empty until a store has answered
- * @param error why the check does not get on; that says nothing about the objects
- * @param servedRequest the last demand after which all objects were read
+ * @param error why the check makes no progress; that says nothing about the objects
+ * @param servedRequest the last check request after which all objects were read
  */
 public record EpochCheck(Optional<Contents> contents, String error, long servedRequest) {
     public static final EpochCheck NONE = new EpochCheck(Optional.empty(), "", 0);
 
     /**
-     * @param cluster empty for the own one
+     * Identifies an epoch.
+     *
+     * @param cluster empty for this cluster
      */
     public record Id(String cluster, long epoch) {
         public static Id of(RestorePoint restorePoint) {
@@ -36,22 +38,24 @@ public record EpochCheck(Optional<Contents> contents, String error, long servedR
     /**
      * Asks for the check of an epoch.
      *
-     * @param locations where it may lie, the preferred one first
-     * @param manifest the first place with this manifest or a later one counts; without such a
-     *     place, or with zero, the one with the latest manifest
-     * @param pins the moments of its backups
+     * @param locations the locations to search, the preferred one first
+     * @param manifest the first location with this manifest or a later one is used. If there is
+     *     none, or this is zero, the location with the latest manifest is used
+     * @param pins the restore points of the epoch's backups
      */
     public record Order(Id id, List<String> locations, long manifest, List<Pin> pins) {}
 
-    /** What the places have of the epoch. */
+    /** What the locations have of the epoch. */
     public sealed interface Contents {}
 
-    /** No place has a sound manifest of it. */
+    /** No location has an intact manifest of the epoch. */
     public record Missing(String cause) implements Contents {}
 
     /**
-     * @param isChecked whether the parts were read too, and not the manifest alone
-     * @param pins for each pin of the order why it is lost, or the empty text
+     * The contents of an epoch that was found.
+     *
+     * @param isChecked whether the run files were read too, and not only the manifest
+     * @param pins for each pin of the order, why it is lost; an empty string if it is intact
      * @param absentPins the lost pins that the manifest does not know
      */
     public record Found(
@@ -69,7 +73,7 @@ public record EpochCheck(Optional<Contents> contents, String error, long servedR
         return contents.filter(Found.class::isInstance).map(Found.class::cast);
     }
 
-    /** Takes the error for the loss of the whole epoch. */
+    /** Returns a result that treats the error as the loss of the entire epoch. */
     public EpochCheck asMissing() {
         return new EpochCheck(Optional.of(new Missing(error)), error, servedRequest);
     }

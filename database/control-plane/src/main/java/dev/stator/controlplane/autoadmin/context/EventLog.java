@@ -23,10 +23,10 @@ public final class EventLog {
     /** How many groups an event names; it only counts the others. */
     private static final int NAMED_GROUPS_MAX = 10;
 
-    /** The text of an event that a node has sent is cut at this length. */
+    /** The text of an event that a node has sent is truncated at this length. */
     private static final int TEXT_LENGTH_MAX = 1_000;
 
-    /** How many events wait in memory while the feature level has no place for them. */
+    /** How many events wait in memory while the feature level does not allow storing them. */
     private static final int WAITING_MAX = 1_000;
 
     private final AdminContext context;
@@ -48,7 +48,7 @@ public final class EventLog {
                 new ControlCall.Events(context.records().events().events()));
     }
 
-    /** Notes an event that a node has sent, and returns the answer for that node. */
+    /** Logs an event that a node has sent, and returns the answer for that node. */
     public AdminResponse logFromNode(String text) {
         log(text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "..." : text);
         return new AdminResponse.Answered(new ControlCall.Events(List.of(unwritten.getLast())));
@@ -65,7 +65,7 @@ public final class EventLog {
         batcher.add(reason, group, context.nowNanos());
     }
 
-    /** Notes one event for these groups, dated when it affected the first of them. */
+    /** Logs one event for these groups, dated when it affected the first of them. */
     void log(Set<GroupId> groups, String reason, long sinceNanos) {
         String named =
                 groups.stream()

@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Collects for a few seconds the groups that one cause affects, so that they share one event. */
 final class GroupEventBatcher<C> {
-    /** The period is long enough for a node that has died to count as away. */
+    /** The period is long enough for a node that has died to count as down. */
     static final long BATCH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The collections by cause, the oldest first. */
+    /** The batches by cause, the oldest first. */
     private final SequencedMap<C, Batch<C>> batches = new LinkedHashMap<>();
 
     record Batch<C>(C cause, long sinceNanos, Set<GroupId> groups) {}
@@ -25,14 +25,14 @@ final class GroupEventBatcher<C> {
                 .add(group);
     }
 
-    /** Removes and returns all collections. */
+    /** Removes and returns all batches. */
     List<Batch<C>> takeAll() {
         List<Batch<C>> all = List.copyOf(batches.values());
         batches.clear();
         return all;
     }
 
-    /** Removes and returns the collections whose period is over. */
+    /** Removes and returns the batches whose period is over. */
     List<Batch<C>> takeDue(long nowNanos) {
         List<Batch<C>> due = new ArrayList<>();
         while (!batches.isEmpty()

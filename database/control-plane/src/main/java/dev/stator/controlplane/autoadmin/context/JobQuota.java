@@ -8,18 +8,18 @@ import java.util.Optional;
 
 /**
  * Bounds the unfinished jobs of one kind. Each account has its own quota. All jobs share one item,
- * so the cluster has a bound too. Its last part is kept for accounts with hardly a job, and
- * operators have room beyond it.
+ * so the cluster has a bound too. A reserve within that bound is kept for accounts with few jobs,
+ * and operators may exceed the bound by one more quota.
  */
 public enum JobQuota {
     /** Restores and imports, with the default quota of DynamoDB. */
     RESTORES(50, "restore operations can be performed simultaneously"),
     EXPORTS(16, "exports can be in progress at once");
 
-    /** So many accounts can use their whole quota at once. */
+    /** This many accounts can use their whole quota at once. */
     private static final int FULL_QUOTAS = 4;
 
-    /** What an account may have while the cluster is crowded. */
+    /** An account with fewer jobs than this may use the cluster's reserve. */
     private static final int RESERVE_JOBS_MAX = 2;
 
     private final int perAccount;
@@ -38,7 +38,7 @@ public enum JobQuota {
      * Returns why one more job cannot begin.
      *
      * @param unfinished the account of each unfinished job
-     * @param requester the account whose key asks; empty for an operator
+     * @param requester the account that requests the job; empty for an operator
      */
     public Optional<ApiError> refusal(
             List<String> unfinished, Optional<String> requester, int level) {

@@ -38,7 +38,7 @@ public final class LeaderChanges {
         return members.indexOf(after.leader()) == 0 ? Cause.PREFERRED_LEADER_LEADS : Cause.NONE;
     }
 
-    /** Writes the changes whose period of collection is over into the journal. */
+    /** Writes the changes whose period of collection is over into the event log. */
     public void log(AdminContext context) {
         for (GroupEventBatcher.Batch<LeaderChange> due : changes.takeDue(context.nowNanos())) {
             LeaderChange change = due.cause();

@@ -17,10 +17,10 @@ public interface OldArchivePort {
     QueryState poll(Query query);
 
     /**
-     * Has these epochs checked from now on, and no others, and returns what is known of them. It
-     * does not block.
+     * Sets the epochs that are checked from now on, and returns what is known of them. It does not
+     * block.
      *
-     * @param checkRequest each change asks for a check of all objects at once
+     * @param checkRequest a new value requests an immediate check of all objects
      */
     Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long checkRequest);
 
@@ -46,7 +46,9 @@ public interface OldArchivePort {
     record OldTable(Entry entry, TableRecord record) implements PlanEntry {}
 
     /**
-     * @param backup as the new cluster stores it, if the entry is ready
+     * A backup of the old cluster.
+     *
+     * @param backup the record that the new cluster stores, if the entry is ready
      */
     record OldBackup(Entry entry, Backup backup) implements PlanEntry {}
 }

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What PutResourcePolicy or DeleteResourcePolicy asks of the policy of a table or a stream. The
- * present policy is null where the resource never had one.
+ * current policy is null where the resource never had one.
  *
  * @param wanted empty to delete the policy
- * @param expectedRevisionId of the policy that is to be changed, or NO_POLICY
+ * @param expectedRevisionId the revision of the policy that is to be changed, or NO_POLICY
  */
 public record PolicyChange(Optional<String> wanted, Optional<String> expectedRevisionId) {
     private static final String NO_POLICY = "NO_POLICY";
 
     /**
-     * Compares the present revision with the expected one.
+     * Compares the current revision with the expected one.
      *
      * @param resource as messages name it, such as "table orders"
      * @throws ApiException if they differ
@@ -34,7 +34,7 @@ public record PolicyChange(Optional<String> wanted, Optional<String> expectedRev
         }
     }
 
-    /** Returns the policy after the change; empty if the present one is already as requested. */
+    /** Returns the policy after the change; empty if the current one is already as requested. */
     public Optional<ResourcePolicy> appliedTo(
             @Nullable ResourcePolicy current, long nowMillis, int level) {
         boolean isEvaluated = level >= FeatureLevel.POLICIES;

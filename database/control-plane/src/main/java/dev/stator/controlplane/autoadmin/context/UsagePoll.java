@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the nodes that host replicas, every second, how full and how busy they are. An answer is
- * dated by its question, and a stale one is ignored.
+ * Asks the nodes that host replicas, every second, how full and how busy they are. An answer is as
+ * old as its request, and a stale one is ignored.
  */
 public final class UsagePoll {
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -24,7 +24,7 @@ public final class UsagePoll {
 
     private final AdminContext context;
 
-    /** The recent rounds of questions, by their call identifiers. */
+    /** The recent rounds of requests, by their call identifiers. */
     private final NavigableMap<Long, UsageRound> rounds = new TreeMap<>();
 
     private record UsageRound(long askedNanos, Map<NodeId, NodeUsage> answers) {}
@@ -55,7 +55,7 @@ public final class UsagePoll {
         }
     }
 
-    /** Returns the headroom according to each node's latest answer. */
+    /** Returns the free capacity according to each node's latest answer. */
     public FreeCapacity freeCapacity() {
         Map<NodeId, NodeUsage> latest = new HashMap<>();
         for (UsageRound round : rounds.values()) {

@@ -1,6 +1,6 @@
 /**
  * What every feature of the control plane builds on: {@code AdminContext}, the port to the process,
- * the base of clients' changes, the errors and the journal. It knows no feature.
+ * the base of clients' changes, the errors and the event log. It knows no feature.
  */
 @NullMarked
 package dev.stator.controlplane.autoadmin.context;

@@ -41,12 +41,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code stator admin restore-cluster} during one tenure. It holds the plan of an old
- * archive against this cluster's records, and begins the entries that the command names. A table
+ * Answers {@code stator admin restore-cluster} during one term. It compares the restore plan of an
+ * old archive with this cluster's records, and begins the entries that the command names. A table
  * begins as any restore does, and the jobs do the rest. A backup is only a record.
  *
  * <p>It stores nothing of its own. The records show what is begun and done, so any request can be
- * repeated, in any tenure.
+ * retried, in any term.
  */
 public final class DisasterAdmin {
     private static final ApiError NO_ARCHIVE =
@@ -130,7 +130,10 @@ public final class DisasterAdmin {
                 : entry;
     }
 
-    /** A stream without its tags and its policy could be open to keys that were denied. */
+    /**
+     * Returns whether the stream must be disabled because the feature level cannot restore its tags
+     * and policy. Without them it could be open to keys that were denied.
+     */
     private boolean losesStream(TableRecord old) {
         StreamResource stream = old.ofEnabledStream();
         return context.records().level() < FeatureLevel.RESTORED_STREAMS
@@ -185,7 +188,10 @@ public final class DisasterAdmin {
         return entry.in(running != null ? State.RUNNING : State.DONE, "");
     }
 
-    /** The place does not count, because one archive can be reached by several names. */
+    /**
+     * Compares the sources but not their locations, because one archive can be reached by several
+     * names.
+     */
     private static boolean isSameSource(Restore restore, Restore wanted) {
         return restore.source().equals(wanted.source())
                 && restore.origin() instanceof Restore.OldCluster(OldEpoch one)
@@ -194,7 +200,10 @@ public final class DisasterAdmin {
                 && one.epoch() == other.epoch();
     }
 
-    /** A job that has failed has deleted its table, so only the list of jobs tells of it. */
+    /**
+     * Returns the entry as failed if its job did not succeed. Such a job has deleted its table, so
+     * only the list of jobs shows the failure.
+     */
     private Optional<Entry> failureOf(Entry entry, Summary summary) {
         Job.Definition subject =
                 new Job.Restoring(
@@ -284,7 +293,10 @@ public final class DisasterAdmin {
                 Optional.ofNullable(table.settings().stream()).map(TableSettings.Stream::label));
     }
 
-    /** The policy is evaluated only if it was in the old cluster. */
+    /**
+     * Returns the policy rewritten for the restored resource. It is evaluated only if the old
+     * cluster evaluated it.
+     */
     private @Nullable ResourcePolicy restoredPolicy(
             @Nullable ResourcePolicy old, Name from, Name to) {
         String document = old == null ? null : old.document();

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether the moments of an export can be read. It may name one that the archive has not
- * reached.
+ * Decides whether the points in time of an export can be read. An export may name one that the
+ * archive has not reached.
  */
 final class ExportTimes {
     private static final long INCREMENT_MILLIS_MAX = TimeUnit.HOURS.toMillis(24);
@@ -32,7 +32,8 @@ final class ExportTimes {
     }
 
     /**
-     * Returns the export with the moments that its client means by the earliest restorable time.
+     * Returns the export with the exact earliest restorable time in place of a client's rounded
+     * form of it.
      */
     ImportExport adjusted(ImportExport asked, TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
@@ -46,7 +47,8 @@ final class ExportTimes {
                                 .map(window ->
                                         TimeUnit.MICROSECONDS.toMillis(window.earliestMicros()))
                                 .orElse(0L));
-        // Where the window was cut, an earlier export may end at the time that is asked for.
+        // If the start of the window has moved on, an earlier export may end exactly at the
+        // requested time.
         boolean isTruncated = earliest > recovery.sinceMillis();
         return asked.reading(
                 ((ImportExportSpec.Export) asked.spec())
@@ -54,7 +56,10 @@ final class ExportTimes {
                 PointInTimeRecovery.meantMillis(asked.atMillis(), earliest));
     }
 
-    /** The earliest moment includes its millisecond, so the changes since begin with the next. */
+    /**
+     * Adjusts the start of an incremental export. The earliest restore point includes its
+     * millisecond, so later changes begin with the next one.
+     */
     static long adjustedFrom(long askedMillis, long earliestMillis) {
         return PointInTimeRecovery.meantMillis(askedMillis, earliestMillis) == earliestMillis
                 ? earliestMillis + 1

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * The jobs of exports. The record is the authority: an export in progress gets a job and pins its
- * moments, and the job is done when the record has ended.
+ * points in time, and the job is done when the record has ended.
  */
 final class Exports implements JobKind {
     private final AdminContext context;
@@ -137,7 +137,10 @@ final class Exports implements JobKind {
         return !isDone(job);
     }
 
-    /** The files stay. Without manifests, no reader takes them for an export. */
+    /**
+     * Marks the export as failed unless it has ended. Its files stay: without manifests, no reader
+     * mistakes them for an export.
+     */
     @Override
     public void ended(Job job) {
         history.end(

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Answers the requests about exports and imports during one tenure. Their records are read at once
+ * Answers the requests about exports and imports during one term. Their records are read at once
  * where the node has buckets or a job needs them, and otherwise for the first request.
  */
 public final class ImportExportAdmin {

@@ -19,12 +19,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Ends the records of transfers, and removes old ones, by one task at a time. */
+/** Ends the records of imports and exports, and removes old ones, by one task at a time. */
 final class ImportExportHistory {
-    /** As long as DynamoDB keeps them. */
+    /** Records are kept for as long as DynamoDB keeps them. */
     static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(90);
 
-    /** Beyond these bounds the oldest record of the account with the most records gives way. */
+    /** Beyond these bounds the oldest record of the account with the most records is removed. */
     static final int RECORDS_MAX = 2_000;
 
     static final long BYTES_MAX = 4 << 20;
@@ -40,14 +40,14 @@ final class ImportExportHistory {
         this.records = context.records().importExports();
     }
 
-    /** Returns the unfinished transfers of a kind, as they were last read or written. */
+    /** Returns the unfinished imports and exports of a kind, as they were last read or written. */
     List<ImportExport> unfinished(ImportExportSpec.Kind kind) {
         return records.unfinished().stream()
                 .filter(importExport -> importExport.spec().kind() == kind)
                 .toList();
     }
 
-    /** Returns the job of a transfer, as it is when it begins. */
+    /** Returns the job of an import or export, as it is when it begins. */
     static Job jobOf(ImportExport importExport) {
         TableDescriptor table = importExport.table();
         return Job.started(
@@ -78,7 +78,7 @@ final class ImportExportHistory {
     }
 
     /**
-     * Ends a record unless it has ended. The caller repeats this until it has.
+     * Ends a record unless it has ended. The caller retries this until it has.
      *
      * @param outcome is asked when the task has its turn; empty to leave the record as it is
      */
@@ -96,7 +96,7 @@ final class ImportExportHistory {
         return records.find(id).filter(importExport -> !importExport.hasEnded());
     }
 
-    /** Removes one record that is too old or too many. */
+    /** Removes one record that has expired or exceeds the bounds. */
     void prune() {
         if (!isBusy && records.isLoaded() && surplus().isPresent()) {
             run(finished ->

@@ -14,9 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Writes the record of a transfer, and answers with it. A subclass decides what the record is. */
+/**
+ * Writes the record of an import or export, and answers with it. A subclass decides what the record
+ * is.
+ */
 abstract class ImportExportTask extends ClientTask {
-    /** How long a client token names its transfer. */
+    /** How long a client token names its import or export. */
     private static final long TOKEN_MILLIS = TimeUnit.HOURS.toMillis(8);
 
     private final AdminRequest.StartImportExport request;
@@ -29,7 +32,7 @@ abstract class ImportExportTask extends ClientTask {
         this.request = request;
     }
 
-    /** Goes on once the records are loaded. */
+    /** Decides on the record to write, once the records are loaded. */
     abstract void decide();
 
     @Override
@@ -37,7 +40,7 @@ abstract class ImportExportTask extends ClientTask {
         records().importExports().load(this::decide);
     }
 
-    /** Returns the answer to a request whose client token has begun a transfer already. */
+    /** Returns the answer to a request whose client token has begun an import or export already. */
     static Optional<AdminResponse> answerToRetry(
             AdminContext context, AdminRequest.StartImportExport request) {
         TableDescriptor table = request.table();
@@ -60,7 +63,10 @@ abstract class ImportExportTask extends ClientTask {
                                         ImportExportErrors.conflict(known.spec().kind())));
     }
 
-    /** An increment that was asked for from the earliest moment begins up to a second later. */
+    /**
+     * Returns whether a retry has the stored parameters. An incremental export that was requested
+     * from the earliest restorable time is stored with a start up to a second later.
+     */
     private static boolean isSame(ImportExport known, ImportExportSpec asked) {
         var recovery = known.table().settings().recovery();
         return known.spec().withoutTableKey().equals(asked.withoutTableKey())

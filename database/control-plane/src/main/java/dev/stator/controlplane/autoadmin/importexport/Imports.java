@@ -25,7 +25,7 @@ final class Imports extends TableLoadJobs {
     private final ImportExportRecords records;
 
     /**
-     * How many imports of this tenure have asked for their table and not yet written their record.
+     * How many imports of this term have asked for their table and not yet written their record.
      */
     private int beginning;
 
@@ -36,7 +36,9 @@ final class Imports extends TableLoadJobs {
         this.records = context.records().importExports();
     }
 
-    /** Keeps tables without a record until the returned action is run. */
+    /**
+     * Protects tables that have no import record from deletion, until the returned action is run.
+     */
     Runnable begin() {
         beginning++;
         return () -> beginning--;

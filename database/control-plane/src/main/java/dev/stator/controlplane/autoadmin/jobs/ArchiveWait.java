@@ -10,19 +10,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Lets the jobs of one kind wait until the cluster's archive has reached their moments. */
+/** Lets the jobs of one kind wait until the cluster's archive has reached their points in time. */
 public final class ArchiveWait {
     /**
-     * A job that has read nothing waits until the source's window has reached its moment: the
-     * manifest may lack a new table, or the last entries of a deleted one. When the archive has
-     * worked for so long, the job goes to the worker all the same, whose reader tells whether the
-     * moment can still come.
+     * A job that has read nothing waits until the source's window has reached its point in time:
+     * the manifest may lack a new table, or the last entries of a deleted one. When the archive has
+     * worked for this long, the job goes to the worker anyway, whose reader determines whether the
+     * point in time can still come.
      */
     static final long TIMEOUT_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     /**
-     * The demands for uploads are spaced by this part of the time that the youngest waiting job has
-     * waited.
+     * The interval between upload requests is the time that the newest waiting job has waited,
+     * divided by this.
      */
     private static final int REQUEST_SPACING = 10;
 
@@ -40,7 +40,7 @@ public final class ArchiveWait {
         this.workingSinceMillis = context.wallMillis();
     }
 
-    /** Returns why the job cannot read the table at this moment yet. */
+    /** Returns why the job cannot read the table at this point in time yet. */
     public Optional<String> obstacle(Job job, TableId source, long atMicros) {
         if (!archive.isAvailable()) {
             return Optional.of("this node's configuration lacks the key 'archive'");
@@ -63,7 +63,8 @@ public final class ArchiveWait {
     }
 
     /**
-     * A moment that was accepted while the clocks were ahead would come only with its true time.
+     * Returns a failure if the point in time lies far in the future. If it was accepted while the
+     * clocks were ahead, the job would wait until that time really comes.
      */
     public Optional<String> failure(TableId source, long atMicros) {
         long aheadMicros = atMicros - TimeUnit.MILLISECONDS.toMicros(context.wallMillis());
@@ -91,7 +92,7 @@ public final class ArchiveWait {
     /**
      * Notes outages, and asks for uploads.
      *
-     * @param jobs those whose moments the archive has not reached
+     * @param jobs those whose points in time the archive has not reached
      */
     public void tick(List<WaitingJob> jobs) {
         OptionalLong youngestMillis = jobs.stream().mapToLong(WaitingJob::startedMillis).max();

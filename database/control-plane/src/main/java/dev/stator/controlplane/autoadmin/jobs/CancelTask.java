@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Cancels a job. {@link JobAdmin} then removes what the job has made. */
+/** Cancels a job. {@link JobAdmin} then removes what the job has created. */
 final class CancelTask extends ClientTask {
     private final long id;
     private final Predicate<Job> canBeCancelled;

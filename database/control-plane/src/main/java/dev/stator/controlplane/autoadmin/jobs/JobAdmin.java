@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The jobs during one tenure. It assigns the running ones to this node's worker, and stores their
- * progress and their ends in the {@link JobList}. The next tenure resumes each job at its last
+ * The jobs during one term. It assigns the running ones to this node's worker, and stores their
+ * progress and their ends in the {@link JobList}. The next term resumes each job at its last
  * checkpoint.
  *
  * <p>A failure is stored before anything is undone, and the last checkpoint before the job's next
@@ -158,7 +158,10 @@ public final class JobAdmin {
         return !next.jobs().equals(stored().jobs()) || !next.attempts().equals(stored().attempts());
     }
 
-    /** Returns whether the table or the transfer of an ended job has yet to follow it. */
+    /**
+     * Returns whether an ended job must stay listed, because its table or its import or export
+     * record does not reflect the end yet.
+     */
     private boolean isNeeded(Job job) {
         return !kindOf(job).isDone(job)
                 || (job.definition() instanceof Job.ImportingExporting
@@ -170,10 +173,7 @@ public final class JobAdmin {
                                         .isPresent()));
     }
 
-    /**
-     * Returns the changes for which the list has room. Only hundreds of long names and keys fill
-     * it.
-     */
+    /** Returns the changes that fit into the list. Only hundreds of long names and keys fill it. */
     private List<Job> fitting(List<Job> changes) {
         List<Job> fitting = new ArrayList<>();
         int bytes =
@@ -255,7 +255,10 @@ public final class JobAdmin {
                 .orElse(job);
     }
 
-    /** Any account can make its bucket fail, which must not have the whole archive read. */
+    /**
+     * Returns whether the job failed with an internal error. Other failures must not trigger a
+     * check of the whole archive, since any account can make its bucket fail.
+     */
     private static boolean mayHaveMetDamage(Job job) {
         return job.state() == Job.State.FAILED
                 && ImportExportFailure.parse(job.detail())
@@ -282,7 +285,7 @@ public final class JobAdmin {
                 && stored().jobs().stream().allMatch(Job::hasEnded);
     }
 
-    /** Takes all jobs from the worker, because the tenure ends. */
+    /** Takes all jobs from the worker, because the term ends. */
     public void end() {
         assign(List.of());
     }

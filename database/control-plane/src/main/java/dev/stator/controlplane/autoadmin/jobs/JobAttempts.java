@@ -13,12 +13,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Counts the tenures that have begun a job and stored no progress. A job may end its process before
- * any handler runs, so the count rises before the worker begins. It falls back while the job waits,
- * and progress clears it.
+ * Keeps a job that crashes its process from crashing one leader after the other. For each job it
+ * counts the terms that have begun it and stored no progress. At {@link #MAX} the job fails.
  *
- * <p>The jobs beside such a job are counted too. So from {@link #ISOLATE_AFTER} on, jobs begin one
- * after the other, the lowest count first.
+ * <p>A crash may leave no chance to run a handler, so the raised count is stored before the worker
+ * may run the job. The raise is undone while the job waits, and progress clears the count.
+ *
+ * <p>A crash also counts against the other running jobs. So jobs whose count has reached {@link
+ * #ISOLATE_AFTER} begin one after the other, the lowest count first.
  */
 final class JobAttempts {
     static final int MAX = 5;
@@ -29,7 +31,7 @@ final class JobAttempts {
 
     private static final int ISOLATE_AFTER = 2;
 
-    /** What this tenure knows of a job that it has begun. */
+    /** What this term knows of a job that it has begun. */
     private static final class Attempt {
         final int before;
         final JobProgress from;
@@ -51,14 +53,14 @@ final class JobAttempts {
     private final SortedMap<Long, Attempt> begun = new TreeMap<>();
 
     /**
-     * Returns the orders that the worker may have, suspect ones first.
+     * Returns the orders that the worker may have, those of isolated jobs first.
      *
      * @param isWriting whether the stored counts may be changing
      */
     List<JobOrder> admit(
             List<JobOrder> wanted, Map<Long, Report> reports, JobList stored, boolean isWriting) {
         begun.keySet().removeIf(id -> !stored.isRunning(id));
-        // A job without an order waits for something else than the worker.
+        // A job without an order waits for something other than the worker.
         begun.values().forEach(attempt -> attempt.isWaiting = true);
         List<JobOrder> orders = new ArrayList<>();
         for (JobOrder order : wanted) {

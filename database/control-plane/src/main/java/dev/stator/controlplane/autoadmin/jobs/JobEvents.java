@@ -4,7 +4,7 @@ import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.Job;
 import java.time.Instant;
 
-/** Words the events of jobs for the journal. */
+/** Formats the events of jobs for the event log. */
 final class JobEvents {
     private JobEvents() {}
 

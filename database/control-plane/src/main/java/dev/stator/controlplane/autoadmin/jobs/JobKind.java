@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is particular to one kind of jobs during a tenure. The kind's own records are the authority:
+ * What is particular to one kind of jobs during a term. The kind's own records are the authority:
  * they say which jobs are wanted, and when one is done. {@link JobAdmin} stores the jobs, and
  * passes a kind only those that it owns.
  */
@@ -42,7 +42,7 @@ public interface JobKind {
     /** Returns what the job does at present, in words. */
     String activity(Job job);
 
-    /** Called again and again while the task is done and its last checkpoint is stored. */
+    /** Called repeatedly while the task is done and its last checkpoint is stored. */
     void taskDone(Job job);
 
     /** Returns whether a job that has not failed is done. */
@@ -50,6 +50,6 @@ public interface JobKind {
 
     boolean canBeCancelled(Job job);
 
-    /** Called again and again for a job whose end is stored. It undoes one that is not done. */
+    /** Called repeatedly for a job whose end is stored. It undoes one that is not done. */
     void ended(Job job);
 }

@@ -92,7 +92,10 @@ public final class Restores extends TableLoadJobs {
                 && !archiveWait.hasReached(restore.source(), restore.atMicros());
     }
 
-    /** Old archives and backups have their moments already. */
+    /**
+     * Returns whether the archive may have yet to reach the restore point. Those of old archives
+     * and backups exist already.
+     */
     private static boolean mayWait(Restore restore) {
         return restore.origin() instanceof Restore.PointInTime;
     }

@@ -121,7 +121,7 @@ public abstract class TableLoadJobs implements JobKind {
         };
     }
 
-    /** Clients may have written to a table that has opened. */
+    /** Allows it only while the table is closed, since clients may have written to an open one. */
     @Override
     public final boolean canBeCancelled(Job job) {
         TableRecord target = targets.get(job.id());

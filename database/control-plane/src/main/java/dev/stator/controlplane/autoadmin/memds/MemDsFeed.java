@@ -32,14 +32,18 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Tells every MemDS node which tables take requests. Other nodes get empty pushes, which serve as
- * heartbeats for the {@link FailureDetector}.
+ * Pushes the tables that take requests to every MemDS node. Other nodes get empty pushes. All
+ * pushes serve as heartbeats for the {@link FailureDetector}.
  *
  * <p>At most one push to each node is in flight. It carries the changes that the node has not
- * confirmed, and the next slice of all tables. So a node that was away or has restarted learns
- * everything in time, by the same work as a node that missed nothing (constant work). A node that
- * reports incomplete knowledge gets slice after slice without a pause. From feature level 6 on, a
- * table that does not fit into a push continues in the next one.
+ * confirmed, and the next page of the list of all tables. So a node that was down or has restarted
+ * catches up by the same work as a node that missed nothing (constant work). A node that is not
+ * ready gets page after page without a pause. From feature level 6 on, a table that does not fit
+ * into a push continues in the next one.
+ *
+ * <p>A MemDS node may answer that a table does not exist only for a short time after it was known
+ * to be current. So a change is in effect once every node has confirmed it or is down; see {@link
+ * #isConfirmed}.
  */
 public final class MemDsFeed {
     public static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -67,8 +71,8 @@ public final class MemDsFeed {
     private boolean isStarted;
 
     /**
-     * The tables that were published before the start. Slices alone carry them, until they change
-     * or a work waits for them. The set is never iterated.
+     * The tables that were published before the start. Pages alone carry them, until they change or
+     * a workflow waits for them. The set is never iterated.
      */
     private final Set<TableId> inherited = new HashSet<>();
 
@@ -89,7 +93,7 @@ public final class MemDsFeed {
     private record ChangeRange(long after, long upTo) {}
 
     /**
-     * The position of the slices in the list of tables.
+     * The position of the pages in the list of tables.
      *
      * @param tables all tables up to this one were sent
      * @param next the table that was sent in part
@@ -153,8 +157,8 @@ public final class MemDsFeed {
     }
 
     /**
-     * Called when all tables are published. A slice claims to name them all, so none is sent
-     * before.
+     * Called when all tables are published. A page claims to name all tables of its range, so none
+     * is sent before.
      */
     public void start() {
         isStarted = true;
@@ -163,7 +167,7 @@ public final class MemDsFeed {
 
     /** Publishes that the table takes requests, in the state of this record. */
     public void publish(TableRecord record) {
-        // The version is not enough: a record announced in advance may differ from the stored one.
+        // The version is not enough: a record published in advance may differ from the stored one.
         PublishedTable table = published.get(record.id());
         if (table == null || !record.equals(table.record())) {
             long before = changes;
@@ -193,7 +197,7 @@ public final class MemDsFeed {
                         table,
                         latest,
                         (earlier, _) -> new ChangeRange(earlier.after(), latest.upTo()));
-                // The push waits for the end of this step: a slice claims to name all tables, and
+                // The push waits for the end of this step: a page claims to name all tables, and
                 // this table may be the first of many that were just read.
                 taskQueue.next(subscriber::pushIfIdle);
             }
@@ -201,8 +205,8 @@ public final class MemDsFeed {
     }
 
     /**
-     * Returns whether every MemDS node has confirmed the table's last change or is away. A node
-     * that is away has stopped denying that tables exist.
+     * Returns whether every MemDS node has confirmed the table's last change or is down. A node
+     * that is down has stopped denying that tables exist.
      */
     public boolean isConfirmed(TableId table) {
         if (inherited.remove(table)) {
@@ -217,7 +221,8 @@ public final class MemDsFeed {
     }
 
     /**
-     * Begins a proof of leadership. If it succeeds, the pushes confirmed so far count as proven.
+     * Called before a read index. If that confirms the leadership, the nodes may rely on the pushes
+     * that they have confirmed so far.
      */
     public void beginReadIndex() {
         subscribers
@@ -231,7 +236,7 @@ public final class MemDsFeed {
                 .forEach(subscriber -> subscriber.confirmedCallId = subscriber.readIndexCallId);
     }
 
-    /** Takes a node's answer, and returns whether it confirms a change. */
+    /** Handles a node's answer, and returns whether it confirms a change. */
     public boolean onAck(NodeId node, TablesApplied answer) {
         Subscriber subscriber = subscribers.get(node);
         if (subscriber == null || answer.term() != term) {
@@ -272,7 +277,8 @@ public final class MemDsFeed {
 
         /**
          * The call identifier of the last push after which the node knew all tables. The next two
-         * fields hold its value when the current proof, and the last successful proof, began.
+         * fields hold its value when the current read index, and the last successful read index,
+         * began.
          */
         private long completeCallId;
 
@@ -284,7 +290,7 @@ public final class MemDsFeed {
             this.sentAtNanos = taskQueue.nowNanos() - INTERVAL_NANOS;
         }
 
-        /** Sets whether the node has the role of MemDS. A change voids the push in flight. */
+        /** Sets whether the node has the role of MemDS. A change invalidates the push in flight. */
         void setHoldsTables(boolean isMemDs) {
             if (holdsTables != isMemDs) {
                 holdsTables = isMemDs;
@@ -379,7 +385,7 @@ public final class MemDsFeed {
             boolean isNew = answer.callId() > lastAnswered;
             lastAnswered = Math.max(lastAnswered, answer.callId());
             if (answer.callId() != inFlightCallId) {
-                // The delay may be this auto-admin's own, and then every node would seem away.
+                // The delay may be this auto-admin's own, and then every node would seem down.
                 if (isNew && waitNanos < TIMEOUT_NANOS_MAX) {
                     waitNanos = Math.min(2 * waitNanos, TIMEOUT_NANOS_MAX);
                     failures.answered(node);

@@ -28,7 +28,9 @@ import java.util.stream.Stream;
  */
 final class PublishedTable {
     /**
-     * @param upTo the number of the last change in the piece
+     * A chunk of the table's partitions.
+     *
+     * @param upTo the number of the last change in the chunk
      * @param isLast whether no partition has a later change
      */
     record NumberedChunk(TableChunk contents, long upTo, boolean isLast) {}

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Collects the changed tables, or the slice, of one push to a MemDS node. */
+/** Collects the changed tables, or the page, of one push to a MemDS node. */
 final class PushBuilder {
-    /** The most tables in a slice, and the most changed tables in a push. */
+    /** The most tables in a page, and the most changed tables in a push. */
     static final int TABLES_MAX = 32;
 
     /**
-     * The most partitions in a slice, and the most changed ones in a push, if tables are sent in
-     * pieces. A partition takes 150 bytes with its route, and 1.2 KB with the longest keys.
+     * The most partitions in a page, and the most changed ones in a push, if tables are sent in
+     * chunks. A partition takes 150 bytes with its route, and 1.2 KB with the longest keys.
      */
     static final int PARTITIONS_MAX = 256;
 

@@ -70,7 +70,7 @@ final class AddNodeTask extends NodesTask {
 
     /**
      * Returns whether the new node may take over the name. That loses nothing if the old node hosts
-     * no replicas and is away.
+     * no replicas and is down.
      */
     private boolean mayBeReplaced(ClusterNode listed) {
         return !listed.roles().hostReplicas()

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Marks a node as drained, so that its replicas move to other nodes, or removes that mark. A live
- * node is drained only while a successor answers. A dead node needs no successor: a node with a
- * replaced disk waits until the dead one is drained, and may itself be its only successor.
+ * Marks a node as drained, so that its replicas move to other nodes, or undoes that. A live node is
+ * drained only while a successor answers. A dead node needs no successor: a node with a replaced
+ * disk waits until the dead one is drained, and may itself be its only successor.
  */
 final class DrainTask extends NodesTask {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -68,7 +68,7 @@ final class DrainTask extends NodesTask {
                 || new NodeOccupancy(context()).isEmpty(node.node())) {
             write(before, node);
         } else if (hasSuccessor(node, staying.stream().filter(other -> !isDown(other)).toList())) {
-            context().after(POLL_NANOS, this::start); // It soon answers or is away.
+            context().after(POLL_NANOS, this::start); // A successor soon answers or counts as down.
         } else {
             refuseForDownNodes(node, staying.stream().filter(this::isDown).toList());
         }

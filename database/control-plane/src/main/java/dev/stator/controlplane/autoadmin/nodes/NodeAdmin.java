@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The nodes of the cluster during one tenure: takes the calls of {@code stator admin} and of
- * joining nodes, distributes the list of nodes, and raises the feature level.
+ * The nodes of the cluster during one term: takes the calls of {@code stator admin} and of joining
+ * nodes, distributes the list of nodes, and raises the feature level.
  */
 public final class NodeAdmin {
     /** How long the removal of a node waits for its last upload. */
@@ -62,7 +62,7 @@ public final class NodeAdmin {
             case AdminRequest.AddNode add ->
                     context.submit(new AddNodeTask(context, add, reply), reply);
             case AdminRequest.ToEachNode own ->
-                    throw new IllegalArgumentException("not for a tenure: " + own);
+                    throw new IllegalArgumentException("not for the leading auto-admin: " + own);
         }
     }
 
@@ -102,7 +102,7 @@ public final class NodeAdmin {
         feed.update(nodes);
     }
 
-    /** Called when a node reports its replicas. A removed node is told that it was removed. */
+    /** Called when a node reports its replicas. A removed node is notified of its removal. */
     public void onNodeReport(NodeId node) {
         feed.onNodeReport(node);
     }

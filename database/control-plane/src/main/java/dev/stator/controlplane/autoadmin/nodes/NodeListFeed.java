@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * Sends the list of nodes to the nodes: to all at once when it changes, and then to one after the
- * other (constant work). The founding list is never sent, because every node knows it.
+ * other (constant work). The initial list is never sent, because every node knows it.
  */
 final class NodeListFeed {
     private final AdminContext context;

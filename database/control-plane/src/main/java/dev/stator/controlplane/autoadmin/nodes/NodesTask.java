@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A change of the list of nodes. The MemDS of a node that leaves the list is emptied first: it
- * hears of no table afterwards, and would deny new ones to the routers that still ask it.
+ * A change of the list of nodes. The MemDS of a node that leaves the list is emptied first: it gets
+ * no pushes afterwards, and would deny new ones to the routers that still ask it.
  */
 abstract class NodesTask extends ClientTask {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -33,7 +33,7 @@ abstract class NodesTask extends ClientTask {
     /**
      * Writes the new list and ends the task, or decides again after a conflict.
      *
-     * @param event describes the change in the journal
+     * @param event describes the change in the event log
      */
     final void write(NodeList before, NodeList after, String event) {
         if (!emptyRemoved(before, after)) {
@@ -74,7 +74,9 @@ abstract class NodesTask extends ClientTask {
         super.end(response);
     }
 
-    /** A node that was emptied and stays is told the tables again. */
+    /**
+     * Resumes the pushes of tables to a node whose MemDS was emptied, but which stays in the list.
+     */
     private void resumePushes() {
         context().feed().setNodes(records().nodes().nodes());
     }

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 
 /**
  * Removes a node without replicas from the cluster. A storage node must stay until its successors
- * have its stream records, or until these expire if nobody copies them. So must one whose entries
- * wait for an archive that fails. A node that is away is removed regardless, since its records
+ * have its stream records, or until these expire if no node copies them. So must one whose entries
+ * wait for an archive that fails. A node that is down is removed regardless, since its records
  * cannot be read anyway.
  */
 final class RemoveNodeTask extends NodesTask {
@@ -129,7 +129,10 @@ final class RemoveNodeTask extends NodesTask {
         }
     }
 
-    /** The stream of a deleted table has no replicas that could fetch its records. */
+    /**
+     * Returns whether successors can fetch the records of all streams. The stream of a deleted
+     * table has no replicas that could do so.
+     */
     private boolean areAllStreamsRepairable() {
         return records().level() >= FeatureLevel.STREAM_REPAIRS
                 && tables().dropped().isEmpty()

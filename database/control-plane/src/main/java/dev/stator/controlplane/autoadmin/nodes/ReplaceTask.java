@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Replaces a dead node at once, by marking it as drained. If the node seems to be up, the task
- * waits until it answers again or counts as away, because it may have died a moment ago.
+ * waits until it answers again or counts as down, because it may have died a moment ago.
  */
 final class ReplaceTask extends NodesTask {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Chooses a leadership or a replica to move off a hot node.
  *
- * <p>A node's heat is the heat of the groups whose first member it is, plus half of the write heat
- * of its other groups. A move goes to a node with at least a fifth less heat, and leaves both nodes
- * below the source's former heat, so no move undoes another. Moving a leadership is preferred,
- * because it copies nothing.
+ * <p>A node's heat is the heat of the groups whose preferred leader it is, plus half of the write
+ * heat of its other groups. A move goes to a node with at least a fifth less heat, and leaves both
+ * nodes below the source's former heat, so no move undoes another. Moving a leadership is
+ * preferred, because it copies nothing.
  */
 final class HeatRebalancer {
     /** The pause between two moves, so that the next reports show the effect of the last one. */
@@ -56,6 +56,8 @@ final class HeatRebalancer {
     }
 
     /**
+     * The move of a leadership or a replica.
+     *
      * @param group the group with the members that it has after the move
      */
     record HeatMove(HotGroup group, NodeId from, NodeId to, boolean copies) {}
@@ -66,7 +68,7 @@ final class HeatRebalancer {
     private final Map<NodeId, Long> loads = new HashMap<>();
 
     /**
-     * @param nodes the storage nodes that are neither away nor drained
+     * @param nodes the storage nodes that are neither down nor drained
      * @param groups the groups that have had requests recently
      */
     HeatRebalancer(List<ClusterNode> nodes, FreeCapacity freeCapacity, List<HotGroup> groups) {

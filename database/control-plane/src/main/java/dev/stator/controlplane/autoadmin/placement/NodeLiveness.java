@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Tracks how long each node has been away, and derives from that which are absent or given up. */
+/**
+ * Tracks how long each node has been down. After a short time a node needs a failover, in which log
+ * replicas take over its votes. After a long time it is dead, and its replicas move.
+ */
 final class NodeLiveness implements SuccessorSelector.NodeStates {
     private final AdminContext context;
     private final Map<NodeId, Long> downSinceNanos = new HashMap<>();
 
-    /** The nodes that have been away long enough to get stand-ins. */
+    /** The nodes that have been down long enough for log replicas to take over their votes. */
     private final Set<NodeId> failedOver = new HashSet<>();
 
     /** The nodes that are not drained, as of {@link #stayingVersion}. The set is never iterated. */
@@ -29,10 +32,11 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
     }
 
     /**
-     * Takes over the failure detector's verdicts and notes changes in the journal. It is called
+     * Applies the failure detector's verdicts and writes changes to the event log. It is called
      * with every tick.
      *
-     * @return whether a node has become {@linkplain #needsFailover absent} since the last call
+     * @return whether a node has come to {@linkplain #needsFailover need a failover} since the last
+     *     call
      */
     boolean update() {
         downSinceNanos
@@ -101,7 +105,7 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
         return context.name(node);
     }
 
-    /** A node that is given up is absent as soon as it is away. */
+    /** A dead or drained node needs a failover as soon as it is down. */
     @Override
     public boolean needsFailover(NodeId node) {
         return isDownFor(

@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 
 /**
  * Chooses the members of new groups: three nodes in three zones. The zones take turns, and so do
- * the racks of a zone and the nodes of a rack. The first member is the preferred leader, so that
- * the leaders of one table, and the first leaders of many small tables, are spread in the same way.
+ * the racks of a zone and the nodes of a rack. The member that is listed first is the preferred
+ * leader, so that the leaders of one table, and the first leaders of many small tables, are spread
+ * in the same way.
  */
 public final class Placement {
     public static final int REPLICAS = 3;
@@ -33,8 +34,8 @@ public final class Placement {
 
     /**
      * Returns a placement among the storage nodes. Drained nodes are left out if enough zones
-     * remain. Within a zone only the fittest nodes get replicas: those that are up and least
-     * strained.
+     * remain. Within a zone only the fittest nodes get replicas: those that are up and under the
+     * least pressure.
      */
     public static Placement among(
             List<ClusterNode> nodes, Predicate<NodeId> isDown, FreeCapacity freeCapacity) {
@@ -95,7 +96,7 @@ public final class Placement {
 
     /**
      * Returns the zone's node for a turn. It skips one node whenever the cycles of zones and nodes
-     * restart together; otherwise some nodes would never be a first member.
+     * restart together; otherwise some nodes would never be a preferred leader.
      */
     private ClusterNode nodeOf(List<ClusterNode> zone, long turn) {
         int cycle = zone.size() % zones.size() == 0 ? zone.size() : zone.size() * zones.size();

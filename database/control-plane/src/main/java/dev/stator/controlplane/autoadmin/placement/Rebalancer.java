@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * a node with many replicas to a node with few.
  *
  * <p>No move undoes another. A move for balance makes the counts more even, and never leaves the
- * target nearly full and fuller than the source. A move for space goes only to a node with room,
- * and its source receives no replica for a while. A busy node delays moves but causes none.
+ * target nearly full and fuller than the source. A move for space goes only to a node with free
+ * space, and its source receives no replica for a while. A busy node delays moves but causes none.
  */
 final class Rebalancer {
     /** The pause between two moves off one full disk. A store frees space only when it compacts. */
@@ -93,7 +93,7 @@ final class Rebalancer {
 
     /**
      * Returns the nodes that may give and receive replicas, those with the fewest first. It leaves
-     * out every zone in which a node with replicas is away, because the counts there change again
+     * out every zone in which a node with replicas is down, because the counts there change again
      * when that node returns or is replaced.
      */
     private static List<ClusterNode> eligible(ClusterView view) {

@@ -49,7 +49,10 @@ final class RecordedMembers {
         }
     }
 
-    /** An absent member stays in the record. */
+    /**
+     * Returns the reported members if all are storage replicas. Otherwise the record stays as it
+     * is, and keeps the member that is down.
+     */
     private List<MemberDescriptor> currentMembers(PartitionDescriptor partition) {
         return context.routes()
                 .find(new GroupId(partition.groupId()))

@@ -17,11 +17,11 @@ import java.util.TreeSet;
 
 /**
  * The groups that {@link ReplicaMover} has to examine. Those that have changed are due at once, and
- * so are those of a node that is absent, given up, or back. A sweep passes all groups at a constant
- * rate, and finds what has become possible for another reason.
+ * so are those of a node that needs a failover, is dead or drained, or is back. A background scan
+ * visits all groups at a constant rate, and finds what has become possible for another reason.
  */
 final class ReplicaMoveQueue {
-    /** How many groups one step of the sweep takes. */
+    /** How many groups one step of the scan takes. */
     static final int SCAN_GROUPS_MAX = 1_024;
 
     private final ReplicaIndex replicas;
@@ -50,7 +50,10 @@ final class ReplicaMoveQueue {
         changed.add(group);
     }
 
-    /** Any node that has changed may be the successor for which the groups of another one wait. */
+    /**
+     * Makes groups due after any node has changed its state. That node may be the successor for
+     * which the groups of another node wait.
+     */
     void updateNodes(SuccessorSelector.NodeStates nodes) {
         Map<NodeId, NodeState> before = states;
         states = new LinkedHashMap<>();

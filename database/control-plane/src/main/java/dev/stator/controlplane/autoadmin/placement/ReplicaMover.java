@@ -37,10 +37,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Changes the members of groups when nodes are drained or away ({@link SuccessorSelector}), fuller
- * than others in their zone ({@link Rebalancer}), or hotter ({@link HeatRebalancer}). The groups'
- * leaders make the changes and report the members with their routes. The tables' records follow
- * those reports.
+ * Changes the members of groups when nodes are drained or down ({@link SuccessorSelector}), fuller
+ * than others in their zone ({@link Rebalancer}), or hotter ({@link HeatRebalancer}).
+ *
+ * <p>A move is the list of members that a group should have, and a group has at most one. It is
+ * sent to the group's leader repeatedly, until the leader reports these members with its route. If
+ * a planned member fails meanwhile, the move is planned again or cancelled. The tables' records
+ * follow the leaders' reports.
+ *
+ * <p>Moves are not stored: a new term derives them from the reports. Rebalancing begins only while
+ * no other move is in progress.
  */
 public final class ReplicaMover {
     /** How many moves may copy items at a time; {@link #copiesMax} is higher in a large cluster. */
@@ -54,7 +60,10 @@ public final class ReplicaMover {
 
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How often groups are examined. They are also examined at once when a node becomes absent. */
+    /**
+     * How often groups are examined. They are also examined at once when a node comes to need a
+     * failover.
+     */
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How many due groups one tick examines. The next tick goes on with the others. */
@@ -68,13 +77,13 @@ public final class ReplicaMover {
     private final RecordedMembers recorded;
     private final Rebalancer rebalancer = new Rebalancer();
 
-    /** The moves that only balance, and may be given up. The map is never iterated. */
+    /** The moves that only rebalance, and may be cancelled. The map is never iterated. */
     private final Map<GroupId, Rebalancer.ReplicaMove> rebalancingMoves = new HashMap<>();
 
-    /** The absent nodes for which the journal already says that no stand-in exists. */
+    /** The down nodes for which it was already logged that no log replica can replace them. */
     private final Set<NodeId> unreplaced = new TreeSet<>();
 
-    /** The drained nodes for which the journal already says that no successor exists. */
+    /** The drained nodes for which it was already logged that no successor exists. */
     private final Set<NodeId> withoutSuccessor = new TreeSet<>();
 
     /** How many of the moves copy items. */
@@ -93,7 +102,7 @@ public final class ReplicaMover {
     /** The groups whose next step waits until fewer moves copy items. */
     private final NavigableSet<GroupId> awaitingCopy = new TreeSet<>();
 
-    /** Whether the last examination has left due groups. */
+    /** Whether the last planning pass has left due groups unexamined. */
     private boolean isBehind;
 
     public ReplicaMover(AdminContext context, SplitFindings findings) {
@@ -139,7 +148,10 @@ public final class ReplicaMover {
         }
     }
 
-    /** Earlier moves may have left no spare node. */
+    /**
+     * Returns whether moves are possible. Three nodes are enough if the list of nodes has ever
+     * changed, since earlier moves may have left no spare node.
+     */
     private boolean mayMove() {
         NodeList nodes = context.records().nodes();
         return context.records().level() >= FeatureLevel.MEMBERS_CHANGE
@@ -310,7 +322,10 @@ public final class ReplicaMover {
         }
     }
 
-    /** Balancing moves the groups with the fewest requests; hot groups are left to Cooling. */
+    /**
+     * Returns the node's groups, those with the fewest requests first. Hot groups are left to
+     * {@link HeatRebalancer}.
+     */
     private Stream<Rebalancer.SizedGroup> coldestFirst(NodeId node) {
         GroupSet groups = context.replicas().on(node);
         ToLongFunction<GroupId> load =
@@ -325,7 +340,8 @@ public final class ReplicaMover {
     }
 
     /**
-     * Returns a table's group if its leader has reported and is up. Other members are uncertain.
+     * Returns a table's group if its leader has reported and is up. Otherwise its members are
+     * uncertain.
      */
     private Stream<Rebalancer.SizedGroup> reported(GroupId id) {
         return context
@@ -342,7 +358,8 @@ public final class ReplicaMover {
     }
 
     /**
-     * Takes a node's report of a replica. If the node is not a member, the leader is to tell it so.
+     * Handles a node's report of a replica. If the node is not a member, the leader is to tell it
+     * so.
      */
     public void onReplicasReported(GroupId group, NodeId node) {
         context.routes()
@@ -425,7 +442,9 @@ public final class ReplicaMover {
         }
     }
 
-    /** Returns whether a balancing move goes to a disk that has filled up since it was planned. */
+    /**
+     * Returns whether a rebalancing move goes to a disk that has filled up since it was planned.
+     */
     private boolean isOutdated(GroupId group, FreeCapacity freeCapacity) {
         Rebalancer.ReplicaMove move = rebalancingMoves.get(group);
         return move != null
@@ -434,8 +453,8 @@ public final class ReplicaMover {
     }
 
     /**
-     * Returns whether a planned move still fits: no planned voter is absent or given up, and every
-     * absent storage member is planned as absent.
+     * Returns whether a planned move still fits: no planned voter is dead, drained or in need of a
+     * failover, and every storage member that needs a failover loses its vote.
      */
     private boolean isStillRight(
             List<Member> wanted, List<Member> current, SuccessorSelector successors) {

@@ -15,21 +15,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides, one step at a time, which node takes the place of a member that is away or drained.
+ * Decides, one change at a time, which node replaces a member that is down or drained. Copying a
+ * partition is slow, so a member that is down first loses only its vote, to a log replica. The
+ * member's role changes like this:
  *
  * <pre>
- * STORAGE ──away for a while──► ABSENT, and a log replica stands in ──back──► STORAGE, and the log replica goes
- *    │                             │ away for long, or only one member has the items
- *    │ drained                     ▼
- *    └──► another node         the log replica, or another node, gets the items
+ * STORAGE, down for a while  becomes ABSENT, and a log replica gets its vote (failover)
+ * STORAGE, drained           is replaced by a storage replica on another node
+ * ABSENT, back               becomes STORAGE, and the log replica is removed
+ * ABSENT, dead               is removed; the log replica or another node gets the items.
+ *                            This happens early if only one member has the items
  * </pre>
  *
- * A successor lies in a zone without another member. The criteria, the weightiest first: it has
- * room, it is not in the rack of the node that is away, it is not busy, and it has the fewest
- * replicas. Without a candidate nothing changes. Log replicas go to nodes with only the role log,
- * if there are any; those nodes never get items.
+ * <p>A successor lies in a zone without another member. The criteria, the most important first: it
+ * has free space, it is not in the rack of the node that is down, it is not busy, and it has the
+ * fewest replicas. Without a candidate nothing changes. Log replicas go to nodes with only the role
+ * log, if there are any; those nodes never get items.
  *
- * <p>A leader may take the vote from a member before its stand-in has one. If that change is not
+ * <p>A leader may take the vote from a member before its log replica has one. If that change is not
  * completed, the group first gets a third voter.
  */
 final class SuccessorSelector {
@@ -49,7 +52,7 @@ final class SuccessorSelector {
         List<ClusterNode> all();
 
         /**
-         * Returns whether the node's replicas must move for good: it is drained, or away for long.
+         * Returns whether the node's replicas must move for good: it is drained, or down for long.
          */
         boolean isDeadOrDrained(NodeId node);
 
@@ -57,14 +60,15 @@ final class SuccessorSelector {
         boolean isDown(NodeId node);
 
         /**
-         * Returns whether the node has been away long enough to get stand-ins. It may still return.
+         * Returns whether the node has been down long enough for log replicas to take over its
+         * votes. It may still return.
          */
         boolean needsFailover(NodeId node);
 
-        /** Returns whether the node may get replicas: it is neither away nor given up. */
+        /** Returns whether the node may get replicas: it is not down, dead or drained. */
         boolean mayHost(NodeId node);
 
-        /** Returns why the node is given up, as operators see it. */
+        /** Returns why the node's replicas must move, as operators see it. */
         default String replacementReason(NodeId node) {
             return "it is gone";
         }
@@ -110,7 +114,7 @@ final class SuccessorSelector {
         return current.stream().filter(Member::votes).count() < Placement.REPLICAS;
     }
 
-    /** Gives a missing vote to an absent member that has returned, or else to another node. */
+    /** Gives a missing vote to an ABSENT member that has returned, or else to another node. */
     private Optional<MemberChange> restoreThirdVoter(List<Member> current) {
         if (!allowsLogReplicas || !lacksVoter(current)) {
             return Optional.empty();
@@ -138,7 +142,7 @@ final class SuccessorSelector {
                 });
     }
 
-    /** Restores an absent member that has returned, or removes one that is given up. */
+    /** Restores an ABSENT member that has returned, or removes one that is dead or drained. */
     private Optional<MemberChange> endFailover(List<Member> current) {
         for (Member down : downMembers(current)) {
             boolean isBack = nodes.mayHost(down.node());
@@ -167,9 +171,9 @@ final class SuccessorSelector {
     }
 
     /**
-     * Adds a stand-in. This precedes every step that copies items: a stand-in votes within seconds,
-     * and a node that has lost its disk is not refilled while a voter is silent. The last storage
-     * member gets none, since nobody could lead afterwards.
+     * Adds a log replica. This precedes every step that copies items: a log replica votes within
+     * seconds, and a node that has lost its disk is not rebuilt while a voter is unresponsive. The
+     * last storage member gets none, since no member could lead afterwards.
      */
     private Optional<MemberChange> addLogReplica(List<Member> current) {
         return current.stream()
@@ -228,7 +232,7 @@ final class SuccessorSelector {
                 == 1;
     }
 
-    /** Turns a stand-in into a storage replica, although the absent member may still return. */
+    /** Turns a log replica into a storage replica, although the ABSENT member may still return. */
     private Optional<MemberChange> promoteLogReplica(List<Member> current) {
         for (Member down : downMembers(current)) {
             Optional<Member> logReplica = logReplicaFor(down, current);
@@ -251,7 +255,9 @@ final class SuccessorSelector {
         return current.stream().filter(member -> member.role() == Role.ABSENT).toList();
     }
 
-    /** Returns the members without the absent one, and with a storage replica for its stand-in. */
+    /**
+     * Returns the members without the ABSENT one, and with a storage replica for its log replica.
+     */
     private static List<Member> without(
             Member down, Optional<Member> logReplica, Optional<NodeId> next, List<Member> current) {
         List<Member> wanted = new ArrayList<>(current);
@@ -262,8 +268,8 @@ final class SuccessorSelector {
     }
 
     /**
-     * Returns the log replica that stands in for an absent member: the one in its zone, so that no
-     * two members share a zone; otherwise one that is in no absent member's zone.
+     * Returns the log replica that votes in place of an ABSENT member: the one in its zone, so that
+     * no two members share a zone; otherwise one that is in no ABSENT member's zone.
      */
     private Optional<Member> logReplicaFor(Member down, List<Member> current) {
         List<Member> logReplicas =
@@ -289,8 +295,9 @@ final class SuccessorSelector {
     }
 
     /**
-     * Returns the node that gets the items in place of a stand-in. That is the stand-in's own node,
-     * unless it is absent, given up, without the role storage, or nearly full.
+     * Returns the node that gets the items in place of a log replica. That is the log replica's own
+     * node, unless it needs a failover, or is dead, drained, without the role storage, or nearly
+     * full.
      */
     private Optional<NodeId> storageNodeFor(Member logReplica, List<Member> current) {
         NodeId node = logReplica.node();
@@ -306,7 +313,7 @@ final class SuccessorSelector {
     }
 
     /**
-     * Returns the node that takes a member's place. A log replica may share the zone of an absent
+     * Returns the node that takes a member's place. A log replica may share the zone of an ABSENT
      * member.
      *
      * @param role the role that the successor gets

@@ -38,19 +38,19 @@ public final class BackupRecords extends SystemCollection<Backup.Key, Backup> {
                         || after.state() instanceof Backup.LossAccepted
                         || (before.isLost() && before.restorePoint().isEmpty())
                         || before.restorePoint().equals(after.restorePoint()),
-                "a finished backup loses its moment without an operator",
+                "a finished backup loses its restore point without an operator",
                 before.state(),
                 after.state());
         Invariants.check(
                 !before.isCreating()
                         || !after.isAvailable()
                         || before.restorePoint().equals(after.restorePoint()),
-                "a backup becomes available at another moment than the one that was checked",
+                "a backup becomes available at another restore point than the one that was checked",
                 before.state(),
                 after.state());
     }
 
-    /** The caller must have judged this very version of the record. */
+    /** Checks that the caller decided on the current version of the record. */
     @Override
     void checkRemoval(Backup backup) {
         Invariants.check(

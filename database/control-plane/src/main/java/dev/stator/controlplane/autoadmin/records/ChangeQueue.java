@@ -17,7 +17,7 @@ public final class ChangeQueue {
     public interface Task {
         void start();
 
-        /** Called when the tenure ends. No answer to a call of the task arrives afterwards. */
+        /** Called when the term ends. No answer to a call of the task arrives afterwards. */
         default void abandon() {}
 
         /** Returns whether abandoning the task would leave a client unsure of the outcome. */
@@ -28,7 +28,7 @@ public final class ChangeQueue {
         /**
          * Called when this auto-admin seems to have lost the leadership.
          *
-         * @return whether the task has written nothing, has told its client so, and is over
+         * @return whether the task has written nothing, has redirected its client, and is over
          */
         default boolean redirect() {
             return false;
@@ -37,7 +37,7 @@ public final class ChangeQueue {
         /**
          * Called with every tick while the task waits for its turn.
          *
-         * @return whether the task has waited too long, has told its client so, and is over
+         * @return whether the task has waited too long, has answered its client, and is over
          */
         default boolean rejectIfLate() {
             return false;
@@ -99,7 +99,7 @@ public final class ChangeQueue {
         return current != null && current.isWriting();
     }
 
-    /** Abandons all tasks, because the tenure ends. */
+    /** Abandons all tasks, because the term ends. */
     public void abandon() {
         if (current != null) {
             current.abandon();

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * The cluster's metadata as the system group holds it: tables, nodes, feature level, events and the
- * counters of identifiers. An auto-admin reads it when its tenure begins. Only the current task of
+ * counters of identifiers. An auto-admin reads it when its term begins. Only the current task of
  * the {@link ChangeQueue} writes or reloads it.
  */
 public final class ClusterRecords {
@@ -27,12 +27,14 @@ public final class ClusterRecords {
     /** How long the system group may take to serve a read that confirms the leadership. */
     private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Each write of the counters reserves so many identifiers beyond those that are needed. */
+    /** Each write of the counters reserves this many identifiers beyond those that are needed. */
     private static final int TABLES_AHEAD = 50;
 
     private static final int GROUPS_AHEAD = 200;
 
-    /** The first load lets other events run after so many groups, since MemDS shares the thread. */
+    /**
+     * The first load lets other events run after this many groups, since MemDS shares the thread.
+     */
     private static final int GROUPS_PER_STEP = 2_048;
 
     private final SystemPartition partition;
@@ -122,7 +124,9 @@ public final class ClusterRecords {
         return epoch.value();
     }
 
-    /** Returns them as {@link #loadEpoch} has read them, or a write has left them. */
+    /**
+     * Returns the protected tables as {@link #loadEpoch} has read them, or a write has left them.
+     */
     public ProtectedTables protectedTables() {
         return protectedTables.value();
     }
@@ -239,7 +243,10 @@ public final class ClusterRecords {
                 });
     }
 
-    /** Records that are in use are replaced in one step, so that no feature sees a part of them. */
+    /**
+     * Passes the records on in steps during the first load. A reload takes one step, so that no
+     * feature sees only a part of them.
+     */
     private void inSteps(Iterator<TableRecord> rest, Consumer<TableRecord> each, Runnable then) {
         int groups = 0;
         while (rest.hasNext() && (loaded || groups < GROUPS_PER_STEP)) {
@@ -257,7 +264,7 @@ public final class ClusterRecords {
     /**
      * Makes the loaded records current without reading them. A read that is served shows that no
      * other auto-admin has written since the load. This one knows the outcome of its own writes,
-     * except for creations that it has given up.
+     * except for creations that it stopped waiting for.
      *
      * @param then gets the tables whose creation has taken effect after all
      */
@@ -285,7 +292,10 @@ public final class ClusterRecords {
                 });
     }
 
-    /** The archivist must never be told pins without those of running exports. */
+    /**
+     * Loads the records of imports and exports if one has a job, since the archiver's pins must
+     * always include those of running exports.
+     */
     private void loadImportExports(Runnable then) {
         if (jobs().jobs().stream()
                 .anyMatch(job -> job.definition() instanceof Job.ImportingExporting)) {
@@ -297,13 +307,13 @@ public final class ClusterRecords {
 
     /**
      * Reads the archive's epoch, which only a node with an archive needs. It reads the backups
-     * first, since the archivist must never be told pins without theirs.
+     * first, since the archiver's pins must always include theirs.
      */
     public void loadEpoch(Runnable then) {
         backups.load(() -> loadInParallel(List.of(epoch, protectedTables), then));
     }
 
-    /** Reads in parallel, because a new tenure serves nothing until all records are read. */
+    /** Reads in parallel, because a new term serves nothing until all records are read. */
     private static void loadInParallel(List<SystemRecord<?>> records, Runnable then) {
         int[] left = {records.size()};
         for (SystemRecord<?> record : records) {
@@ -320,7 +330,7 @@ public final class ClusterRecords {
 
     /**
      * Allocates the identifiers below the given counters. One write reserves many, because tables
-     * are often created in a row. Those that are left when the tenure ends are never used.
+     * are often created in a row. Those that are left when the term ends are never used.
      */
     public void allocate(Counters changed, Consumer<Commit> then) {
         Invariants.check(

@@ -10,7 +10,7 @@ import dev.stator.replication.GroupId;
 public record Counters(long nextTable, long nextGroup, long version) {
     static final Counters FIRST = new Counters(1, GroupId.SYSTEM.value() + 1, 0);
 
-    /** Returns the counters after allocating so many tables or indexes, and so many groups. */
+    /** Returns the counters after allocating this many tables or indexes, and this many groups. */
     public Counters after(int tables, int groups) {
         return new Counters(nextTable + tables, nextGroup + groups, version + 1);
     }

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 /**
  * An epoch that the cluster has left.
  *
- * @param leftMillis zero if a build of level 10 found its clock behind throughout, so that it gives
- *     only its backups
- * @param wasMissing whether it was left because the archive's place did not have it
+ * @param leftMillis zero if a build of level 10 found its clock behind throughout, so that only its
+ *     backups can be restored
+ * @param wasMissing whether it was left because the archive's location did not have it
  */
 public record EarlierEpoch(
         long epoch,
@@ -27,10 +27,10 @@ public record EarlierEpoch(
      * What the cluster has last seen of an epoch.
      *
      * @param location empty if that was never recorded
-     * @param manifest a folder without a manifest of this number or a higher one is an old copy
-     * @param untilMillis up to this moment the epoch is known to be this cluster's history. Beyond
-     *     it, a copy of the cluster may have written it
-     * @param retentionMillis the time by which things expired
+     * @param manifest a folder without a manifest of this number or a higher one is a stale copy
+     * @param untilMillis up to this point in time the epoch is known to be this cluster's history.
+     *     Beyond it, a copy of the cluster may have written it
+     * @param retentionMillis the time against which expiry was measured
      */
     public record LastSeen(String location, long manifest, long untilMillis, long retentionMillis) {
         public static final LastSeen NEVER = new LastSeen("", 0, 0, 0);
@@ -49,10 +49,10 @@ public record EarlierEpoch(
     }
 
     /**
-     * The result of the last check, which holds until the next tenure has ended its own.
+     * The result of the last check, which holds until the next term has ended its own.
      *
-     * @param cause empty if no moment is missing
-     * @param lost the first of the tables whose windows lack moments
+     * @param cause empty if no point in time is missing
+     * @param lost the first of the tables whose windows lack points in time
      * @param accepted the tables whose loss is accepted; {@link TableId#NONE} stands for all
      */
     public record Damage(String cause, List<TableId> lost, List<TableId> accepted) {
@@ -88,19 +88,19 @@ public record EarlierEpoch(
         return new EarlierEpoch(epoch, sinceMillis, leftMillis, wasMissing, next, found);
     }
 
-    /** Returns the last moment that may be restored from the epoch, backups aside. */
+    /** Returns the last point in time that may be restored from the epoch, backups aside. */
     public long untilMicros() {
         return TimeUnit.MILLISECONDS.toMicros(Math.min(seen.untilMillis(), leftMillis) + 1) - 1;
     }
 
-    /** Returns whether a time lies far above the clock by which the epoch was left. */
+    /** Returns whether a time is far later than the clock showed when the epoch was left. */
     public boolean isAheadOfClock(long millis) {
         return leftMillis > 0
                 && TimeUnit.MILLISECONDS.toMicros(millis - leftMillis)
                         > TimeRecord.SHORT_JUMP_MICROS;
     }
 
-    /** Returns whether the longest window has passed the epoch. */
+    /** Returns whether the epoch is older than the longest possible recovery window. */
     public boolean hasExpired(long nowMillis) {
         return nowMillis - Math.max(leftMillis, seen.retentionMillis())
                 > TimeUnit.DAYS.toMillis(PointInTimeRecovery.PERIOD_DAYS_MAX);

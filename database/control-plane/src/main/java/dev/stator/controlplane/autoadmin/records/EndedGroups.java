@@ -20,11 +20,11 @@ import java.util.TreeMap;
  *   <li>No write of an earlier auto-admin takes effect after this one has read the tables, because
  *       the {@linkplain SystemPartition system group} serves each auto-admin in its own term only.
  *   <li>A task of this auto-admin ends when the outcome of its writes is known. The exception is a
- *       creation, whose groups count as living until its table is found or the term ends.
+ *       creation, whose groups count as live until its table is found or the term ends.
  * </ul>
  */
 final class EndedGroups {
-    /** How many living groups one slice spans. A range takes about three bytes. */
+    /** How many live groups one page spans. A range takes about three bytes. */
     static final int PAGE_GROUPS = 1_024;
 
     private static final long START = Counters.FIRST.nextGroup();
@@ -62,14 +62,15 @@ final class EndedGroups {
     }
 
     /**
-     * Records that the table is stored. That ends the doubt, because a creation is sent only once.
+     * Records that the table is stored. That resolves its creation, because a creation is sent only
+     * once.
      */
     void created(TableId table) {
         inDoubt.values().removeIf(record -> record.id().equals(table));
     }
 
     /**
-     * Returns the next slice of the ended groups. Successive calls cycle through all of them.
+     * Returns the next page of the ended groups. Successive calls cycle through all of them.
      *
      * @param live the groups of all tables
      */

@@ -22,10 +22,11 @@ import java.util.stream.Stream;
  * @param version rises with every change; zero while the cluster has never archived
  * @param cause why the epoch before this one was left; empty for a cluster's first
  * @param hasManifest whether the epoch is known to have one, so that its absence is a loss
- * @param tokens those of the last tenures in this epoch, the latest last
- * @param earlier the oldest first. It and {@code seen} are recorded from feature level 10 on
- * @param lost a loss of each of the first tables that have one in any epoch, from level 10 on. They
- *     are told until a tenure has read the archive
+ * @param tokens the fencing tokens of the last terms in this epoch, the latest last
+ * @param earlier the earlier epochs, the oldest first. They and {@code seen} are recorded from
+ *     feature level 10 on
+ * @param lost one loss for each table that has one in any epoch, up to a bound, from level 10 on.
+ *     They are reported until a term has read the archive
  */
 public record EpochRecord(
         long version,
@@ -37,14 +38,17 @@ public record EpochRecord(
         LastSeen seen,
         List<EarlierEpoch> earlier,
         List<Loss> lost) {
-    /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
+    /** After this many terms in a row without a manifest, the next one begins a new epoch. */
     static final int TOKENS_MAX = 512;
 
     // These bounds keep the record within one item.
     private static final int LOST_MAX = 200;
     private static final int CAUSE_LENGTH_MAX = 200;
 
-    /** Builds of level 10 keep readings of their clock at the end of the history, and need them. */
+    /**
+     * The padding at the end of the history. Builds of feature level 10 keep readings of their
+     * clock there, and require the bytes.
+     */
     private static final int UNUSED_BYTES = 41;
 
     public static final EpochRecord NONE =
@@ -78,7 +82,7 @@ public record EpochRecord(
         return version > 0;
     }
 
-    /** Returns the next version, in which one more tenure continues the epoch. */
+    /** Returns the next version, in which one more term continues the epoch. */
     public EpochRecord continuedBy(long token) {
         List<Long> known =
                 new ArrayList<>(
@@ -112,7 +116,8 @@ public record EpochRecord(
     }
 
     /**
-     * Returns the same version with these tables' losses. Of a table, the first recorded one stays.
+     * Returns the same version with these tables' losses. Each table keeps the loss that was
+     * recorded first.
      */
     public EpochRecord withLost(List<Loss> losses) {
         Map<TableId, Loss> first = new TreeMap<>();

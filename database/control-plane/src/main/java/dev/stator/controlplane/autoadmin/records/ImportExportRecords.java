@@ -31,7 +31,10 @@ public final class ImportExportRecords extends SystemCollection<Long, ImportExpo
         return unfinished;
     }
 
-    /** The release of level 9 expects record version 1 while a transfer runs, and 2 afterwards. */
+    /**
+     * The release of level 9 expects record version 1 while an import or export runs, and 2
+     * afterwards.
+     */
     @Override
     long nextVersion(ImportExport importExport, long current) {
         return importExport.hasEnded() ? 2 : 1;
@@ -41,7 +44,7 @@ public final class ImportExportRecords extends SystemCollection<Long, ImportExpo
     void checkReplacement(ImportExport before, ImportExport after) {
         Invariants.check(
                 !before.hasEnded(),
-                "the record of a transfer changes after its end",
+                "the record of an import or export changes after its end",
                 before.outcome(),
                 after.outcome());
     }
@@ -50,7 +53,7 @@ public final class ImportExportRecords extends SystemCollection<Long, ImportExpo
     void checkRemoval(ImportExport ended) {
         Invariants.check(
                 ended.hasEnded(),
-                "the record of a running transfer, which pins its moments, is removed",
+                "the record of a running import or export, which pins its restore points, is removed",
                 ended.id(),
                 ended.outcome().status());
     }

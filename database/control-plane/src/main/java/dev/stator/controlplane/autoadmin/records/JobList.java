@@ -19,11 +19,12 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * The unfinished jobs and those that have ended lately, as one item of the system group holds them.
+ * The unfinished jobs and those that have ended recently, as one item of the system group holds
+ * them.
  *
  * @param version rises with every change; zero if there is no item
  * @param jobs in the order of their identifiers
- * @param attempts by job, how many tenures in a row have begun it and stored no progress; without
+ * @param attempts by job, how many terms in a row have begun it and stored no progress; without
  *     zeros
  */
 public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> attempts) {
@@ -43,7 +44,7 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
     }
 
     /**
-     * @param level tells the feature level in force
+     * @param level supplies the feature level in force
      */
     static RecordFormat<JobList> format(IntSupplier level) {
         return new RecordFormat<>(
@@ -66,8 +67,8 @@ public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> att
     /**
      * Returns the next version, with these jobs added or replaced.
      *
-     * @param isNeeded tells the ended jobs whose end has not taken effect yet. Of the others, those
-     *     that ended first give way
+     * @param isNeeded selects the ended jobs whose end has not taken effect yet. Of the others,
+     *     those that ended first are removed
      */
     public JobList with(List<Job> changed, Predicate<Job> isNeeded) {
         SortedMap<Long, Job> all = new TreeMap<>();

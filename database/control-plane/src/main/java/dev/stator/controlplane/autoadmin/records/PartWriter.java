@@ -14,7 +14,7 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * Writes and deletes the {@linkplain TableParts parts} of records. Neither changes a record, so
+ * Writes and deletes the {@linkplain TableParts parts} of records. Neither changes a record, this
  * many run in parallel, and each is retried until it succeeds.
  */
 final class PartWriter {
@@ -24,7 +24,7 @@ final class PartWriter {
     /** How many deletes are in flight at a time, in the background. */
     private static final int DELETES_MAX = 32;
 
-    /** How many parts may wait to be deleted. The next tenure finds any others. */
+    /** How many parts may wait to be deleted. The next term finds any others. */
     private static final int UNUSED_MAX = 1_000_000;
 
     private final SystemPartition partition;
@@ -62,7 +62,7 @@ final class PartWriter {
     }
 
     /**
-     * @param then is told whether the item is in the wanted state
+     * @param then receives whether the item is in the wanted state
      */
     private void send(
             PlacementKey key,

@@ -55,7 +55,7 @@ record PartitionPart(
         return shards;
     }
 
-    /** Reverses {@link #allOf}: returns the whole record, given its outline and its parts. */
+    /** Reverses {@link #allOf}: returns the whole record, given its table header and its parts. */
     static TableRecord joined(TableRecord header, List<PartitionPart> all) {
         Map<TableId, List<PartitionPart>> byOwner =
                 all.stream()

@@ -19,7 +19,7 @@ import java.util.List;
 
 /**
  * A split that may have been sent to the parent's leader. It stays in the table's record until the
- * parent's log has made or declined it.
+ * parent's log has applied or declined it.
  *
  * @param key the lowest key of the child
  * @param preferredLeader the member that is to lead the child

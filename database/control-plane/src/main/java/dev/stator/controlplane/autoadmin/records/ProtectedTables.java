@@ -15,12 +15,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The tables with point-in-time recovery of which the archive had a moment when it was last read.
- * The system group holds them from feature level 11 on.
+ * The tables with point-in-time recovery of which the archive had a restore point when it was last
+ * read. The system group holds them from feature level 11 on.
  *
  * @param version rises with every change; zero while there is no item
  * @param sinceMillis the latest time at which one of them had got its point-in-time recovery
- * @param isCheckStalled whether an outage has held up a check of the objects, which has not ended
+ * @param isCheckStalled whether an outage has stalled a check of the objects, which has not ended
  */
 public record ProtectedTables(
         long version, long sinceMillis, SortedSet<TableId> tables, boolean isCheckStalled) {
@@ -48,7 +48,10 @@ public record ProtectedTables(
         tables = Collections.unmodifiableSortedSet(new TreeSet<>(tables));
     }
 
-    /** A table whose recovery was turned off and on since is another case than the listed one. */
+    /**
+     * Returns whether the table is listed, and its point-in-time recovery was not disabled and
+     * enabled again since.
+     */
     public boolean has(TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
         return tables.contains(table.id())

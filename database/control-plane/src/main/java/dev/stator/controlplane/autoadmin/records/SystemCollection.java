@@ -37,7 +37,7 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
     private boolean isLoaded;
 
     /**
-     * @param level tells the feature level in force
+     * @param level supplies the feature level in force
      */
     SystemCollection(
             CollectionFormat<K, V> format,
@@ -56,7 +56,7 @@ public abstract class SystemCollection<K extends Comparable<K>, V> {
     /** Checks the invariants of a record that is removed. */
     abstract void checkRemoval(V value);
 
-    /** Returns the record version with which a value is written; the present one is 0 for none. */
+    /** Returns the record version with which a value is written; the current one is 0 for none. */
     long nextVersion(V value, long current) {
         return current + 1;
     }

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * pk "level"    sk "cluster"           Level (FeatureLevel), WriteId; no item at the first level;
  *                                      NamedSinceMillis (ClusterLevel) from level 9 on
  * pk "nodes"    sk "cluster"           Nodes (NodeItems), RecordVersion, WriteId; no item while
- *                                      the nodes are the founders
+ *                                      the nodes are the initial nodes
  * pk "events"   sk "cluster"           Events (EventList), RecordVersion, WriteId
  * pk "archive"  sk "epoch"             Epoch, SinceMillis, Cause, HasManifest, Tokens
  *                                      (EpochRecord), RecordVersion, WriteId; from level 9 on
@@ -69,8 +69,9 @@ import org.jspecify.annotations.Nullable;
  * pk "counter"  sk "ids"               NextTable, NextGroup, RecordVersion, WriteId
  * </pre>
  *
- * From level 10 on, backups, transfers and jobs have a FormatVersion. WriteId names the write that
- * stored the item. By it a writer finds out whether a write with an unknown outcome took effect.
+ * From level 10 on, backups, imports, exports and jobs have a FormatVersion. WriteId names the
+ * write that stored the item. By it a writer finds out whether a write with an unknown outcome took
+ * effect.
  */
 public final class SystemItems {
     /** The id of the table whose only partition is the system group. */

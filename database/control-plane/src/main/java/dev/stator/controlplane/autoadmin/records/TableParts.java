@@ -29,7 +29,7 @@ record TableParts(List<PartName> pages, List<NamedPart> partitions) {
     /** The parts of a record whose item holds the partitions itself. */
     static final TableParts NONE = new TableParts(List.of(), List.of());
 
-    /** So many names fill a page of 3.5 KB. The table's item grows by 14 bytes with each page. */
+    /** This many names fill a page of 3.5 KB. The table's item grows by 14 bytes with each page. */
     static final int PAGE_PARTITIONS = 256;
 
     record NamedPart(PartName name, PartitionPart part) {}

@@ -185,7 +185,7 @@ public record TableRecord(
 
     // ---- Policies
 
-    /** Returns the table as routers are told it from feature level 10 on. */
+    /** Returns the table as routers receive it from feature level 10 on. */
     public TableDescriptor withPolicyRevisions() {
         StreamRecord latest = latestStream();
         StreamResource stream = latest == null ? StreamResource.NONE : latest.resource();

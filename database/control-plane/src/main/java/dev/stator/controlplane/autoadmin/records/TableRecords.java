@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableRecords {
     /** A property by which tables are found without reading the others. */
     public enum Trait {
-        /** It has replicas in other regions, or remembers a removed one. */
+        /** The table has replicas in other regions, or remembers a removed one. */
         GLOBAL,
         RESTORING,
         DELETING,
@@ -150,13 +150,13 @@ public final class TableRecords {
         return Optional.ofNullable(owners.get(owner));
     }
 
-    /** Returns the next slice of the groups that no table has or will have. */
+    /** Returns the next page of the groups that no table has or will have. */
     public GroupRanges nextEnded() {
         return ended.nextPage(groups.navigableKeySet());
     }
 
     /**
-     * Forgets all records for those that were read, and deletes the parts that none names.
+     * Replaces all records by those that were read, and deletes the parts that none names.
      *
      * @return the tables, each of which the caller must {@link #remember}
      */

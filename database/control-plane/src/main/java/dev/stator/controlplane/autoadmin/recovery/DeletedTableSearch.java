@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the table that had a name at a past moment, by reading its record from the archive of the
- * system group. The answer is that table, or an error.
+ * Finds the table that had a name at a past point in time, by reading its record from the archive
+ * of the system group. The answer is that table, or an error.
  */
 final class DeletedTableSearch {
     /** The creation of the restored table may take 3 more seconds of the 5 that a router waits. */
@@ -45,7 +45,8 @@ final class DeletedTableSearch {
             found(new Found(Optional.empty(), ""));
             return;
         }
-        // An earlier record will do, because the table's own window shows whether it lasted.
+        // An earlier record suffices, because the table's own recovery window shows whether it
+        // still existed.
         long atMillis = Math.min(request.atMillis(), RestorableTimes.latestOf(system));
         long atMicros = RestorableTimes.microsOf(atMillis);
         if (system.gaps().stream().anyMatch(gap -> gap.contains(atMicros))) {

@@ -22,12 +22,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Answers the requests about point-in-time recovery during one tenure. A restore begins as a table
- * whose record names the source and the moment; the jobs do the rest.
+ * Answers the requests about point-in-time recovery during one term. A restore begins as a table
+ * whose record names the source and the point in time; the jobs do the rest.
  *
- * <p>A restore may name a moment that the archive has not reached, and its job then waits. Clients
- * may do so for the moment of enabling, and for any past moment where the archive settles at once.
- * Operators always may.
+ * <p>A restore may name a point in time that the archive has not reached, and its job then waits.
+ * Clients may do so for the time of enabling, and for any past point in time if the archive can be
+ * flushed up to now. Operators always may.
  */
 public final class RecoveryAdmin {
     /**
@@ -88,8 +88,8 @@ public final class RecoveryAdmin {
     }
 
     /**
-     * Answers as the leader, after a short wait for the windows where this tenure does not know
-     * them yet.
+     * Answers as the leader, after a short wait for the windows where this term does not know them
+     * yet.
      */
     private void whenOpen(Supplier<AdminResponse> answer, Consumer<AdminResponse> then) {
         Consumer<AdminResponse> once = context.redirectedAtEnd(then);
@@ -105,7 +105,7 @@ public final class RecoveryAdmin {
                 && (archive.isArchived(TableId.NONE) || context.records().epoch().exists());
     }
 
-    /** Returns whether it is too early to tell if the archive has a moment. */
+    /** Returns whether it is too early to tell if the archive has a point in time. */
     private boolean isOpening(TableId table, long atMillis) {
         return isOpening()
                 || (archive.status().isPresent()
@@ -154,7 +154,10 @@ public final class RecoveryAdmin {
                 () -> reply.accept(described(table)));
     }
 
-    /** Before the archive is read, any latest time could lie below one that a client has seen. */
+    /**
+     * Describes the table's recovery window. Until the archive is read it reports an empty window,
+     * because any latest time could lie before one that a client has seen.
+     */
     private AdminResponse described(TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
         if (recovery == null) {
@@ -204,8 +207,8 @@ public final class RecoveryAdmin {
     }
 
     /**
-     * The table that had the name at the moment may have been deleted since, and another may have
-     * the name.
+     * Restores the table that had the name at the requested time. It may have been deleted since,
+     * and another table may have the name now.
      */
     private void restoreAny(
             JobCall.RestoreArchivedTable request,
@@ -250,7 +253,10 @@ public final class RecoveryAdmin {
         }
     }
 
-    /** Returns whether a wrong clock may have dated the table, and the archive knows better. */
+    /**
+     * Returns whether the table may have been created after the given time, because its creation
+     * time may come from a wrong clock. The archived list of tables then decides.
+     */
     private boolean mayBeYounger(TableDescriptor table, long atMillis) {
         long micros = RestorableTimes.microsOf(atMillis);
         return archive.restorable(TableId.NONE)

@@ -54,7 +54,10 @@ final class RecoveryErrors {
         return new ApiError.ServiceUnavailable("The archive cannot be read: " + reason);
     }
 
-    /** Without its window, the table's latest restorable time would be its earliest. */
+    /**
+     * Returns the error for a restore before the archive is read. Until then the table's latest
+     * restorable time would equal its earliest.
+     */
     static ApiError notOpen() {
         return unreadable("it is not open yet, or its object store does not answer");
     }

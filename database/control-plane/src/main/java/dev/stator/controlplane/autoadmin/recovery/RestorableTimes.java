@@ -7,17 +7,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The moments to which a table can be restored, in the milliseconds of the API. A millisecond
- * stands for its last microsecond.
+ * The points in time to which a table can be restored, in the milliseconds of the API. A
+ * millisecond stands for its last microsecond.
  *
- * @param latestMillis the latest moment that the archive has. It is never below the earliest one
- * @param window empty while the archive has no moment of the table
+ * @param latestMillis the latest point in time that the archive has. It is never below the earliest
+ *     one
+ * @param window empty while the archive has no point in time of the table
  */
 record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> window) {
     private static final long MICROS_PER_MILLI = 1_000;
 
     /**
-     * @param floorMillis the earliest moment that the table's settings allow
+     * @param floorMillis the earliest point in time that the table's settings allow
      */
     static RestorableTimes of(Optional<Window> window, long floorMillis) {
         long earliest =
@@ -53,20 +54,23 @@ record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> 
         return millis * MICROS_PER_MILLI + MICROS_PER_MILLI - 1;
     }
 
-    /** Returns whether the archive has settled this moment. */
+    /** Returns whether the archive has reached this point in time. */
     static boolean hasReached(Optional<Window> window, long millis) {
         return window.filter(known -> known.latestMicros() >= microsOf(millis)).isPresent();
     }
 
-    /** Returns the present, unless it lies in a gap. A job can wait for the archive to reach it. */
+    /**
+     * Returns the current time, or the latest restorable one if the current time lies in a gap. A
+     * job can wait for the archive to reach it.
+     */
     long nowOrLatest(long nowMillis) {
         return gapAt(nowMillis).isPresent() ? latestMillis : Math.max(latestMillis, nowMillis);
     }
 
     /**
-     * Returns why the moment cannot be restored.
+     * Returns why the point in time cannot be restored.
      *
-     * @param untilMillis the latest moment that is accepted
+     * @param untilMillis the latest point in time that is accepted
      */
     Optional<ApiError> refusal(long atMillis, long untilMillis) {
         String asked = "RestoreDateTime '" + Instant.ofEpochMilli(atMillis) + "'";

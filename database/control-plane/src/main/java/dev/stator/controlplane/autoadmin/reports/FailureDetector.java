@@ -9,19 +9,19 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which nodes are away. The pushes of {@code MemDsFeed} are its heartbeats: every node gets
- * them, also one without MemDS. A node is away if its process is known to have stopped, or if it
+ * Decides which nodes are down. The pushes of {@code MemDsFeed} are its heartbeats: every node gets
+ * them, also one without MemDS. A node is down if its process is known to have stopped, or if it
  * has not answered for {@link #DOWN_AFTER_NANOS}.
  */
 public final class FailureDetector {
     /**
-     * After so long a silence, a MemDS node has stopped denying that unknown tables exist, so no
-     * change has to wait for it. The extra quarter covers the largest clock drift that {@code
+     * After this long without contact, a MemDS node has stopped denying that unknown tables exist,
+     * so no change has to wait for it. The extra quarter covers the largest clock drift that {@code
      * Timing} allows.
      */
     private static final long DOWN_AFTER_NANOS = MemDs.LEASE_NANOS * 5 / 4;
 
-    /** Ticks that lie further apart show that auto-admin itself has been silent. */
+    /** Ticks that lie further apart show that auto-admin itself was paused. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final class Contact {
@@ -29,7 +29,7 @@ public final class FailureDetector {
         private boolean hasAnswered;
         private boolean stopped;
 
-        /** The part of its silence in which it got no heartbeats. */
+        /** The time since the last contact in which auto-admin sent no heartbeats. */
         private long pausedNanos;
 
         Contact(long nowNanos) {
@@ -48,7 +48,7 @@ public final class FailureDetector {
         this.taskQueue = taskQueue;
     }
 
-    /** Watches exactly these nodes from now on. */
+    /** Monitors exactly these nodes from now on. */
     public void monitor(Set<NodeId> nodes) {
         nodes.forEach(
                 node -> contacts.computeIfAbsent(node, _ -> new Contact(taskQueue.nowNanos())));
@@ -56,7 +56,8 @@ public final class FailureDetector {
     }
 
     /**
-     * Called whenever heartbeats may be sent. A takeover or a pause before it makes no node away.
+     * Called whenever heartbeats may be sent. A takeover or a pause before it does not count
+     * against any node.
      */
     public void tick() {
         long now = taskQueue.nowNanos();
@@ -84,7 +85,7 @@ public final class FailureDetector {
     }
 
     /**
-     * Records that the node's process does not run. The node is away until it answers again.
+     * Records that the node's process does not run. The node is down until it answers again.
      *
      * @return whether that was not known yet
      */
@@ -97,7 +98,7 @@ public final class FailureDetector {
         return true;
     }
 
-    /** Returns whether the node is away; false for a node that is not in the cluster. */
+    /** Returns whether the node is down; false for a node that is not in the cluster. */
     public boolean isDown(NodeId node) {
         Contact contact = contacts.get(node);
         return contact != null

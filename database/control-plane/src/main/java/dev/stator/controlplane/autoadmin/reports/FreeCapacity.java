@@ -60,14 +60,14 @@ public record FreeCapacity(Map<NodeId, NodeUsage> usages, boolean arePolled) {
         return freePercent(node, 0) < FULL_PERCENT;
     }
 
-    /** Returns whether the node can take so many more bytes without being nearly full. */
+    /** Returns whether the node can take this many more bytes without being nearly full. */
     public boolean hasFreeSpace(NodeId node, long addedBytes) {
         return freePercent(node, addedBytes) >= NEARLY_FULL_PERCENT;
     }
 
     /**
-     * Returns whether the target may take so many bytes from the source: it is neither nearly full
-     * nor busy, or no more so than the source. Nodes that share a disk or a processor fill up
+     * Returns whether the target may take this many bytes from the source: it is neither nearly
+     * full nor busy, or no more so than the source. Nodes that share a disk or a processor fill up
      * together.
      */
     public boolean mayRelieve(NodeId to, NodeId from, long addedBytes) {

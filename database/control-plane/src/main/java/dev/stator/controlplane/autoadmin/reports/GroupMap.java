@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A value for each of some groups, in pages of consecutive identifiers. It has no order. */
+/** A map from groups to values, stored in pages of consecutive identifiers. It has no order. */
 final class GroupMap<V> {
     private static final int PAGE_BITS = 6;
     private static final int PAGE_GROUPS = 1 << PAGE_BITS;

@@ -29,7 +29,7 @@ public final class KnownReports<R> {
     private final Function<R, GroupId> group;
     private final ToLongFunction<R> ballotRound;
 
-    /** Returns a report that says the same in less memory. */
+    /** Returns an equivalent report that takes less memory. */
     private final UnaryOperator<R> compact;
 
     private final GroupMap<R> reports = new GroupMap<>();

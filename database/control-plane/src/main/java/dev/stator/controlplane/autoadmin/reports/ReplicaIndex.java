@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The groups of all tables, by identifier and by the nodes that have their replicas. It follows
- * each change of a record or a route, so that no question about one node reads all groups.
+ * each change of a record or a route, so that no query about one node reads all groups.
  */
 public final class ReplicaIndex {
-    /** Below every group. */
+    /** An identifier below that of every group. */
     public static final GroupId START = new GroupId(0);
 
     /**

@@ -1,6 +1,6 @@
 /**
- * Holds what auto-admin has heard from nodes: the leaders and sizes of groups, the usage of disks
- * and processors, and which nodes are away. None of it is stored.
+ * Holds what nodes have reported to auto-admin: the leaders and sizes of groups, the usage of disks
+ * and processors, and which nodes are down. None of it is stored.
  */
 @NullMarked
 package dev.stator.controlplane.autoadmin.reports;

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The requests of each partition over the last day, at three resolutions. Each resolution is a ring
  * of steps, and a step keeps the highest rate that was sampled within it. A partition without
- * requests takes no memory, any other about 1 KB. The history ends with the tenure.
+ * requests takes no memory, any other about 1 KB. The history ends with the term.
  */
 final class HeatHistory {
     static final int STEPS = 90;
@@ -35,7 +35,10 @@ final class HeatHistory {
     private final SortedMap<GroupId, Rings> groups = new TreeMap<>();
     private final long beganNanos;
 
-    /** The number of the last sample. Sample n tells of the time that ends n + 1 periods in. */
+    /**
+     * The number of the last sample. Sample n covers the period that ends n + 1 periods after the
+     * start.
+     */
     private long last = -1;
 
     HeatHistory(long nowNanos) {
@@ -69,7 +72,7 @@ final class HeatHistory {
         }
     }
 
-    /** Empties the places of the steps that have begun since the last sample. */
+    /** Empties the slots of the steps that have begun since the last sample. */
     private void beginSteps(Rings rings, long number) {
         for (int resolution = 0; resolution < SAMPLES_PER_STEP.size(); resolution++) {
             long newest = stepOf(number, resolution);

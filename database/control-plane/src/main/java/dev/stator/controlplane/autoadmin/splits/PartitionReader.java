@@ -104,9 +104,9 @@ final class PartitionReader {
     }
 
     /**
-     * A partition that may get a row.
+     * A partition that may get a row of the heat map.
      *
-     * @param position in the order of tables and key ranges
+     * @param position its position in the order of tables and key ranges
      */
     private record Candidate(
             TableRecord record,
@@ -115,7 +115,7 @@ final class PartitionReader {
             int position,
             long peak) {}
 
-    /** Gives rows to the partitions whose peaks are the highest. */
+    /** Returns a heat map of the partitions with the highest peaks. */
     AdminResponse heatMap(GroupCall.DescribeHeat request, HeatHistory.HeatWindow window) {
         Map<TableId, TableRecord> tables = new TreeMap<>();
         Stream.concat(

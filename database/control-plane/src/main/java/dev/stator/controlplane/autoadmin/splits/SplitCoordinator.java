@@ -32,13 +32,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Plans splits, asks the partitions' leaders to make them, and records the outcome.
+ * Plans splits, asks the partitions' leaders to execute them, and records the outcome.
  *
  * <pre>
  * wanted ──► PLANNED: stored in the table's record with the child's identifier; the leader is asked
- *               │ the parent's log makes the split, or declines it finally
+ *               │ the parent's log applies the split, or declines it finally
  *               ▼
- *            the plan is removed from the record, and a child that was made is added
+ *            the plan is removed from the record, and a child that was created is added
  * </pre>
  *
  * A plan is stored before it is sent, and is removed only when the parent's log has decided. So the

@@ -101,7 +101,7 @@ public final class SplitFindings {
                 all.stream()
                         .mapToLong(SplitFinding::writesPerSecond)
                         .max()
-                        .orElse(0), // Leader only.
+                        .orElse(0), // Only the leader counts writes.
                 all.stream()
                         .max(Comparator.comparingLong(SplitFinding::load))
                         .map(SplitFinding::verdict)

@@ -33,7 +33,10 @@ final class SplitSelector {
     /** The most partitions of all indexes of a table. One log entry has to name them all. */
     static final int INDEX_PARTITIONS_MAX = 1_024;
 
-    /** Limits the splits for hot keys, each of which leaves a bound of a whole hash or more. */
+    /**
+     * Limits the splits for hot keys, each of which leaves a range boundary that is at least as
+     * long as a hash.
+     */
     static final int LONG_BOUNDS_MAX = 128;
 
     private final AdminContext context;
@@ -111,7 +114,7 @@ final class SplitSelector {
         return ((to == null ? -1 : to.hash()) - partition.range().from().hash()) >>> 1;
     }
 
-    /** Returns the plan for a wish; empty if the state of the table or group forbids a split. */
+    /** Returns the plan for a request; empty if the state of the table or group forbids a split. */
     Optional<PlannedSplit> plan(SplitRequest request, TableRecord record, GroupId child) {
         List<PartitionDescriptor> partitions = record.table().allPartitions();
         boolean isStable =

@@ -8,7 +8,10 @@ import dev.stator.protocol.streams.StreamShardChoice;
 import dev.stator.replication.GroupId;
 import java.util.function.Consumer;
 
-/** The streams of all tables during one tenure: takes requests about them, and ages them. */
+/**
+ * The streams of all tables during one term: takes requests about them, and rolls over and expires
+ * their shards.
+ */
 public final class StreamAdmin {
     private final AdminContext context;
     private final StreamRetention retention;
@@ -49,7 +52,7 @@ public final class StreamAdmin {
         context.submit(new StreamResourceTask(context, reader, request, reply), reply);
     }
 
-    /** Takes a partition's answer, which names its latest stream shard. */
+    /** Handles a partition's answer, which names its latest stream shard. */
     public void defined(TableDefined answer) {
         if (context.tables().tableOf(answer.group()).isPresent()) {
             rollover.defined(answer);

@@ -124,7 +124,10 @@ final class StreamReader {
                 });
     }
 
-    /** During an upgrade, leaders of two versions may answer the pages of one listing. */
+    /**
+     * Returns the order of a listing. It follows the feature level, because during an upgrade
+     * leaders of two versions may answer the pages of one listing.
+     */
     private Comparator<StreamName> order() {
         return context.records().level() < FeatureLevel.NEWEST_STREAM_FIRST
                 ? OLDEST_FIRST

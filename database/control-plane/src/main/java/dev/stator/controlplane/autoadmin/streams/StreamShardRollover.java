@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * OPEN ──old──► ASKED: the partition's leader is asked to write the end into its log
  *                 │ the leader reports where the next shard begins
  *                 ▼
- *               TOLD: the next shard is written to the table's record
+ *               REPORTED: the next shard is written to the table's record
  * </pre>
  *
  * The log decides where a shard ends, so no reader can have passed the end. The record tells
@@ -36,25 +36,26 @@ import org.jspecify.annotations.Nullable;
  * most one shard ahead of the record, even if messages are lost.
  *
  * <p>If the clock goes back before the report has arrived, the shard is no longer old, and its
- * readers would wait until it is again. So a reader's question about a partition is passed on to
- * it.
+ * readers would wait until it is again. So a reader's request about a partition is passed on to it.
  */
 final class StreamShardRollover {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** No stream has it, so the partition ends nothing, and only reports its last shard. */
+    /**
+     * A label that no stream has, so the partition ends nothing and only reports its last shard.
+     */
     private static final String NO_LABEL = "";
 
     /** How many partitions are asked at a time; the others follow later. */
     static final int ASKED_MAX = 100;
 
-    /** A partition with so many shards of one stream closes none until its first is forgotten. */
+    /** A partition with this many shards of one stream closes none until its first is forgotten. */
     static final int SHARDS_MAX = 100;
 
     private static final long CHECK_INTERVAL_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
 
     /**
-     * Shards are examined so often per lifetime, so a short lifetime is exceeded by a tenth at
+     * Shards are examined this often per lifetime, so a short lifetime is exceeded by a tenth at
      * most.
      */
     private static final int CHECKS_PER_SHARD = 10;
@@ -174,7 +175,7 @@ final class StreamShardRollover {
                                 new EndStreamShard(context.newCallId(), group, label, sinceLsn)));
     }
 
-    /** Takes a partition's report of its last stream shard. */
+    /** Handles a partition's report of its last stream shard. */
     void defined(TableDefined answer) {
         EndingShard ending = endings.getOrDefault(answer.group(), queries.get(answer.group()));
         if (ending == null) {

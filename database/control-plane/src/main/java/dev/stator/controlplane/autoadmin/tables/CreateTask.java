@@ -22,8 +22,8 @@ import java.util.function.Function;
 
 /**
  * Creates a table (API reference, CreateTable). It allocates identifiers for the table and its
- * groups, and then writes the table's record with the first members of every group. The identifiers
- * of a failed creation are never used again.
+ * groups, and then writes the table's record with the initial members of every group. The
+ * identifiers of a failed creation are never used again.
  */
 final class CreateTask extends TableTask {
     /** Who asks for the table. An account's quota of jobs does not bound an operator. */

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Sends the definition in one version of a table's record to all its partitions. Their answers say
  * which indexes are backfilled, and where the stream begins and ends. It asks for as long as its
- * work calls {@link #ask}.
+ * workflow calls {@link #ask}.
  */
 final class DefinitionPush {
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -26,7 +26,7 @@ final class DefinitionWorkflow implements Workflow {
         this.definitionPush = new DefinitionPush(context, record);
     }
 
-    /** Returns the work if a partition may not know the table's current definition. */
+    /** Returns the workflow if a partition may not know the table's current definition. */
     static Optional<Workflow> of(AdminContext context, TableRecord record) {
         return record.isDefined()
                 ? Optional.empty()

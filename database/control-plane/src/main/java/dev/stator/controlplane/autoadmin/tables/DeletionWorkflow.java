@@ -16,9 +16,9 @@ import java.util.function.Predicate;
  * Removes a table that is DELETING, with its indexes.
  *
  * <pre>
- * TELLING   MemDS is told that the table is gone, until no router uses it and no backup needs
+ * PUSHING   MemDS is notified that the table is gone, until no router uses it and no backup needs
  *           its replicas
- * ENDING    if the table has an enabled stream, its partitions are told to end it, so that the
+ * ENDING    if the table has an enabled stream, its partitions are asked to end it, so that the
  *           stream holds every acknowledged write. A partition that stays without a leader
  *           although its nodes are up is skipped
  * DROPPING  nodes are asked to drop their replicas, until all have done so or, after a while,

@@ -77,7 +77,10 @@ final class GlobalTableTask extends TableTask {
                 : Optional.empty();
     }
 
-    /** A client's overrides are held to this region's quotas. What follows a peer is exempt. */
+    /**
+     * A client's overrides are held to this region's quotas. Changes that come from a remote region
+     * are exempt.
+     */
     private Optional<ApiError> aboveQuota(TableDescriptor before, TableDescriptor wanted) {
         if (!isOfClient()) {
             return Optional.empty();
@@ -112,7 +115,7 @@ final class GlobalTableTask extends TableTask {
         return isSameForPartitions ? changed : changed.redefined(context().wallMillis());
     }
 
-    /** A removal must not wait for partitions: one call of an operator makes many. */
+    /** A removal must not wait for partitions: one call of an operator causes many removals. */
     @Override
     boolean takesEffectLater() {
         return isOfClient() || request.change() instanceof ReplicaChange.Follow;

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
  * as its creation is answered, and the SDKs' waiters check once and then sleep for 20 seconds. So
  * an answer is sent when the table is ACTIVE or gone, and after {@link #HOLD_NANOS} at the latest.
  *
- * <p>The change goes on under any later auto-admin. So held answers outlast the tenure that wrote
- * the change, and an answer before the deadline always means that the change is complete.
+ * <p>The change goes on under any later auto-admin. So held answers outlast the term that wrote the
+ * change, and an answer before the deadline always means that the change is complete.
  */
 public final class HeldAnswers {
     /**

@@ -20,17 +20,17 @@ import java.util.function.Consumer;
  * Creates the replicas of a table.
  *
  * <pre>
- * HOSTING   nodes are asked to host their replicas, until every group has a leader and all its
- *           replicas or, after a while, a quorum
- * DEFINING  the partitions get the table's definition if it has global secondary indexes, a
- *           stream or a time to live
- * TELLING   MemDS is told of the table, until every MemDS node has confirmed it or is away
- * ACTING    the table is set ACTIVE
- * REST      nodes that still lack their replicas are asked without end, and the table's record
- *           notes their answers
+ * HOSTING     nodes are asked to host their replicas, until every group has a leader and all
+ *             its replicas or, after a while, a quorum
+ * DEFINING    the partitions get the table's definition if it has global secondary indexes, a
+ *             stream or a time to live
+ * PUSHING     the table is pushed to MemDS, until every MemDS node has confirmed it or is down
+ * ACTIVATING  the table is set ACTIVE
+ * BACKGROUND  nodes that still lack their replicas are asked indefinitely, and their answers
+ *             are stored in the table's record
  * </pre>
  *
- * The work for a table that is already ACTIVE begins in REST.
+ * <p>The workflow for a table that is already ACTIVE begins in BACKGROUND.
  */
 final class HostingWorkflow implements Workflow {
     private enum HostingPhase {
@@ -50,7 +50,7 @@ final class HostingWorkflow implements Workflow {
     private boolean committing;
 
     /**
-     * @param ended is told when no replica is missing and the record says so
+     * @param ended is called when no replica is missing and the record says so
      */
     HostingWorkflow(AdminContext context, TableRecord record, Consumer<Workflow> ended) {
         this.ended = ended;
@@ -69,7 +69,9 @@ final class HostingWorkflow implements Workflow {
         }
     }
 
-    /** Returns whether the table still has this work's groups, and lacks no further replicas. */
+    /**
+     * Returns whether the table still has this workflow's groups, and lacks no further replicas.
+     */
     @Override
     public boolean isFor(TableRecord record) {
         Set<GroupId> groups = new TreeSet<>();

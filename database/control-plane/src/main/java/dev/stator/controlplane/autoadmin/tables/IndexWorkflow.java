@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
  * CREATING:  HOSTING      the index's replicas are created, and elect leaders
  *            DEFINING     every partition of the table learns of the index, and records changes
  *            BACKFILLING  every partition sends its existing items to the index
- *            SETTLING     the index is announced as ACTIVE, until no router uses the old state
- *            ACTING       the record sets the index ACTIVE
+ *            PUBLISHING   the index is published as ACTIVE, until no router uses the old state
+ *            COMMITTING   the record sets the index ACTIVE
  * DELETING:  DEFINING     every partition of the table learns that the index is gone
- *            TELLING      MemDS is told, until every MemDS node has confirmed it or is away
+ *            PUSHING      MemDS is updated, until every MemDS node has confirmed it or is down
  *            DROPPING     the index's replicas are dropped
- *            SETTLING     the table is announced without the index
- *            ACTING       the index is removed from the record, and the table is set ACTIVE
+ *            PUBLISHING   the table is published without the index
+ *            COMMITTING   the index is removed from the record, and the table is set ACTIVE
  * </pre>
  *
- * An index may be deleted while it is BACKFILLING; a new work then replaces this one.
+ * An index may be deleted while it is BACKFILLING; a new workflow then replaces this one.
  */
 final class IndexWorkflow implements Workflow {
     private final AdminContext context;
@@ -83,7 +83,7 @@ final class IndexWorkflow implements Workflow {
                 .toList();
     }
 
-    /** Returns the work if an index of the table is being created or deleted. */
+    /** Returns the workflow if an index of the table is being created or deleted. */
     static Optional<Workflow> of(AdminContext context, TableRecord record) {
         return record.changingIndex().map(index -> new IndexWorkflow(context, record, index));
     }
@@ -159,7 +159,7 @@ final class IndexWorkflow implements Workflow {
         publishAndCommit();
     }
 
-    /** Keeps announcing the settled index when something else about the table changes. */
+    /** Keeps publishing the index's final state when something else about the table changes. */
     @Override
     public TableRecord toPublish(TableRecord record) {
         return routerWait == null ? record : completed(record).orElse(record);

@@ -29,7 +29,8 @@ final class ReplicaCreator {
     static final long BACKGROUND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * How long the work waits for the last replicas of groups with a quorum, if their nodes are up.
+     * How long the workflow waits for the last replicas of groups with a quorum, if their nodes are
+     * up.
      */
     static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -16,13 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Asks nodes to drop replicas until they confirm it. A node that is away throughout reports its
+ * Asks nodes to drop replicas until they confirm it. A node that is down throughout reports its
  * replicas when it returns, and they are then dropped as orphans.
  */
 final class ReplicaDropper {
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long the work waits for a node that does not answer. */
+    /** How long the workflow waits for a node that does not answer. */
     static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AdminContext context;
@@ -39,7 +39,7 @@ final class ReplicaDropper {
     private long askAtNanos;
 
     /**
-     * @param recorded is asked in each round, since a move that was under way may end meanwhile
+     * @param recorded is asked in each round, since a move that was in progress may end meanwhile
      */
     ReplicaDropper(AdminContext context, Supplier<Collection<GroupReplica>> recorded) {
         this.context = context;
@@ -85,7 +85,7 @@ final class ReplicaDropper {
         }
     }
 
-    /** Returns whether no group has a quorum left, and the remaining nodes are away or late. */
+    /** Returns whether no group has a quorum left, and the remaining nodes are down or late. */
     boolean isEnough() {
         return quorums == 0
                 && (beganNanos + WAIT_FOR_ALL_NANOS - context.nowNanos() <= 0

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * <pre>
  * LOADING   the job loads the items, and ends this phase itself
  * INDEXING  every partition learns of the global indexes and backfills them
- * OPENING   MemDS is told that the table is open; then the record drops the restore
+ * OPENING   MemDS is notified that the table is open; then the record drops the restore
  * </pre>
  */
 final class RestoreWorkflow implements Workflow {
@@ -39,7 +39,7 @@ final class RestoreWorkflow implements Workflow {
         this.definitionPush = new DefinitionPush(context, record);
     }
 
-    /** Returns the work if a restore is filling the table. */
+    /** Returns the workflow if a restore is filling the table. */
     static Optional<Workflow> of(AdminContext context, TableRecord record) {
         return Optional.ofNullable(record.table().settings().restore())
                 .map(restore -> new RestoreWorkflow(context, record, restore));

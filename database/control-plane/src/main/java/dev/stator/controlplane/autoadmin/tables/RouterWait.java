@@ -5,7 +5,7 @@ import dev.stator.model.table.TableId;
 
 /**
  * Waits until no router uses the old state of a changed table. It first waits until every MemDS
- * node has confirmed the change or is away, and then until the routers' caches have expired.
+ * node has confirmed the change or is down, and then until the routers' caches have expired.
  */
 final class RouterWait {
     private final AdminContext context;

@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/**
- * The life cycle of tables during one tenure: takes requests about them and the answers of nodes.
- */
+/** The life cycle of tables during one term: takes requests about them and the answers of nodes. */
 public final class TableAdmin {
     private static final int GLOBAL_TABLES_PER_PAGE = 100;
 
@@ -135,7 +133,10 @@ public final class TableAdmin {
                 reply);
     }
 
-    /** The same for a table of an old cluster, with the policies that the record has. */
+    /**
+     * Creates a table of an old cluster, with the policies that the record has. Its account's quota
+     * of jobs does not apply.
+     */
     public void createFromOldCluster(TableRecord restored, Consumer<AdminResponse> reply) {
         context.submit(new CreateTask(context, workflows, restored, reply), reply);
     }
@@ -205,7 +206,7 @@ public final class TableAdmin {
         workflows.dispatch(group, _ -> {});
     }
 
-    /** Advances the work of every table. */
+    /** Advances the workflow of every table. */
     public void advance() {
         workflows.advanceAll();
     }

@@ -12,7 +12,9 @@ import dev.stator.protocol.admission.QuotaRules;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A client's change of a table whose answer waits until the table's works have completed it. */
+/**
+ * A client's change of a table whose answer waits until the table's workflows have completed it.
+ */
 abstract class TableTask extends ClientTask {
     private final TableWorkflows workflows;
 
@@ -55,7 +57,8 @@ abstract class TableTask extends ClientTask {
     }
 
     /**
-     * Returns true for a change that routers must know, although no work follows from the record.
+     * Returns true for a change that routers must know, although no workflow follows from the
+     * record.
      */
     boolean needsRouterWait() {
         return false;

@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Keeps the {@linkplain Workflow work} in progress for each table. The table's record alone
- * determines that work, so a new tenure resumes it after reading the records.
+ * Keeps the {@linkplain Workflow workflows} in progress for each table. The table's record alone
+ * determines them, so a new term resumes them after reading the records.
  */
 final class TableWorkflows {
-    /** A table has at most one work of each kind. They advance in this order. */
+    /** A table has at most one workflow of each kind. They advance in this order. */
     private enum WorkflowKind {
         HOSTING,
         /** Creates or deletes an index, completes a restore, or deletes the table. */
@@ -30,7 +30,7 @@ final class TableWorkflows {
         UPDATE,
         DEFINITION,
 
-        /** Waits until all routers know a change that needs no other work. */
+        /** Waits until all routers know a change that needs no other workflow. */
         ROUTER_WAIT
     }
 
@@ -38,7 +38,7 @@ final class TableWorkflows {
     private final HeldAnswers answers;
     private Predicate<TableRecord> isDeletionHeld = _ -> false;
 
-    /** A table without work has no entry. */
+    /** A table without workflows has no entry. */
     private final NavigableMap<TableId, Map<WorkflowKind, Workflow>> workflows = new TreeMap<>();
 
     TableWorkflows(AdminContext context, HeldAnswers answers) {
@@ -115,7 +115,7 @@ final class TableWorkflows {
         }
     }
 
-    /** Begins, keeps or ends the table's works, as its record demands. */
+    /** Begins, keeps or ends the table's workflows, as its record requires. */
     void changed(TableRecord record) {
         TableId table = record.id();
         switch (record.status()) {
@@ -181,7 +181,8 @@ final class TableWorkflows {
     }
 
     /**
-     * Keeps the work of this kind if it fits the record; otherwise begins the one that is needed.
+     * Keeps the workflow of this kind if it fits the record; otherwise begins the one that is
+     * needed.
      */
     private void follow(
             TableRecord record,
@@ -193,14 +194,14 @@ final class TableWorkflows {
         }
     }
 
-    /** Ends all work for a table whose record is gone. */
+    /** Ends all workflows for a table whose record is gone. */
     void removed(TableId table) {
         context.feed().withdraw(table);
         workflows.remove(table);
         answers.release(table);
     }
 
-    /** Passes an answer of a node to the works of the group's table, and advances them. */
+    /** Passes an answer of a node to the workflows of the group's table, and advances them. */
     void dispatch(GroupId group, Consumer<Workflow> answer) {
         context.tables()
                 .tableOf(group)
@@ -228,7 +229,7 @@ final class TableWorkflows {
         return of(table).containsKey(kind);
     }
 
-    /** Returns whether the table has a work of this kind that fits the record. */
+    /** Returns whether the table has a workflow of this kind that fits the record. */
     private boolean keeps(TableRecord record, WorkflowKind kind) {
         Workflow workflow = of(record.id()).get(kind);
         return workflow != null && workflow.isFor(record);

@@ -177,7 +177,10 @@ final class UpdateTask extends TableTask {
         };
     }
 
-    /** Returns whether the table becomes UPDATING. If only indexes change, only they do. */
+    /**
+     * Returns whether the table becomes UPDATING. If only indexes change, only they become
+     * UPDATING.
+     */
     private boolean setsTableUpdating() {
         return switch (request.change()) {
             case TableChange.Capacity capacity ->

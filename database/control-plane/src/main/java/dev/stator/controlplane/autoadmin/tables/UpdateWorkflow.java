@@ -13,9 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes a change of a table's or an index's settings. It announces the change, and sets table
+ * Completes a change of a table's or an index's settings. It publishes the change, and sets table
  * and indexes ACTIVE when no router uses the old state. If the stream was enabled or disabled, it
- * also waits until {@link DefinitionWorkflow} has told all partitions.
+ * also waits until {@link DefinitionWorkflow} has notified all partitions.
  */
 final class UpdateWorkflow implements Workflow {
     private final AdminContext context;
@@ -24,7 +24,7 @@ final class UpdateWorkflow implements Workflow {
     private final RouterWait routerWait;
     private boolean committing;
 
-    /** The settings whose changes this work completes. */
+    /** The settings whose changes this workflow completes. */
     private record TrackedSettings(
             TableSchema schema,
             TableSettings.Billing billing,
@@ -47,7 +47,7 @@ final class UpdateWorkflow implements Workflow {
         this.routerWait = new RouterWait(context, table);
     }
 
-    /** Returns the work if settings are changing; creating or deleting an index needs none. */
+    /** Returns the workflow if settings are changing; creating or deleting an index needs none. */
     static Optional<Workflow> of(AdminContext context, TableRecord record) {
         return isNeeded(record)
                 ? Optional.of(new UpdateWorkflow(context, record))
@@ -64,7 +64,10 @@ final class UpdateWorkflow implements Workflow {
         }
     }
 
-    /** A further change of the subject needs a new announcement; tags and the like do not. */
+    /**
+     * A further change of the tracked settings needs a new wait for routers; tags and the like do
+     * not.
+     */
     @Override
     public boolean isFor(TableRecord record) {
         return isNeeded(record) && tracked.equals(TrackedSettings.of(record));

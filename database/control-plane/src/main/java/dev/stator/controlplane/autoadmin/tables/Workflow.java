@@ -5,15 +5,15 @@ import dev.stator.controlplane.autoadmin.records.TableRecord;
 import dev.stator.protocol.messages.IndexMessage.TableDefined;
 
 /**
- * The steps that make the cluster match a table's record. A work begins from the stored record and
- * keeps no state that cannot be found again. The next auto-admin begins it anew, so every step may
- * run more than once.
+ * The steps that make the cluster match a table's record. A workflow begins from the stored record
+ * and keeps no state that cannot be found again. The next auto-admin begins it again, so every step
+ * may run more than once.
  */
 interface Workflow {
     /** Takes the steps that are possible. It is called after each answer and with every tick. */
     void advance();
 
-    /** Returns whether this work still fits the table's current record. */
+    /** Returns whether this workflow still fits the table's current record. */
     boolean isFor(TableRecord record);
 
     /**

@@ -23,10 +23,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Raises the warm throughput of on-demand tables and indexes after their peaks. So the table's
  * record keeps the peak, and routers learn the new capacity as they learn any change of a table.
- * Only the period of growth is lost with the tenure.
+ * Only the period of growth is lost with the term.
  */
 final class PeakTracker {
-    /** So many raises may wait in the queue of tasks, which the clients' changes share. */
+    /** This many raises may wait in the queue of tasks, which the clients' changes share. */
     private static final int WRITING_MAX = 8;
 
     private record PeakKey(TableId tableOrIndex, Access access) {}
@@ -67,7 +67,7 @@ final class PeakTracker {
         }
     }
 
-    /** Queues the raises that are due, and forgets what is at rest. */
+    /** Queues the raises that are due, and forgets the entries that have stopped growing. */
     void advance() {
         tracked.entrySet()
                 .removeIf(entry ->

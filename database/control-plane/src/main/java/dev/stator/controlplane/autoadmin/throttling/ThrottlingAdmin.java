@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Throttling during one tenure: stores the operators' setting, sends it to the nodes, and raises
- * the capacity of on-demand tables. The default setting is never sent, because every node knows it.
+ * Throttling during one term: stores the operators' setting, sends it to the nodes, and raises the
+ * capacity of on-demand tables. The default setting is never sent, because every node knows it.
  */
 public final class ThrottlingAdmin {
-    /** Every node is sent the setting once in so many intervals of the MemDS feed. */
+    /** Every node is sent the setting once in this many intervals of the MemDS feed. */
     private static final int TURNS = 5;
 
     private final AdminContext context;
@@ -59,7 +59,7 @@ public final class ThrottlingAdmin {
         }
     }
 
-    /** Sends the setting to all nodes if this tenure has not sent its version yet. */
+    /** Sends the setting to all nodes if this term has not sent its version yet. */
     public void publish() {
         ThrottlingSetting setting = context.records().throttling();
         if (setting.version() > publishedVersion) {
@@ -69,7 +69,7 @@ public final class ThrottlingAdmin {
         }
     }
 
-    /** Repeats the setting for nodes that have restarted or missed it, and follows the peaks. */
+    /** Resends the setting to nodes that have restarted or missed it, and follows the peaks. */
     public void tick() {
         if (turnAtNanos - context.nowNanos() > 0) {
             return;

@@ -9,9 +9,11 @@ import dev.stator.protocol.throttling.ThrottlingSetting;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What an operator's change makes of the setting of throttling, or why it is refused. */
+/** Validates an operator's change of the throttling setting, and applies it. */
 final class ThrottlingSettingRules {
-    /** So many accounts can have quotas of their own. The setting is one item, and one message. */
+    /**
+     * This many accounts can have quotas of their own. The setting is one item, and one message.
+     */
     static final int ACCOUNTS_MAX = 1_000;
 
     private static final long UNITS_MAX = 1_000_000_000L;

@@ -6,7 +6,7 @@ import dev.stator.model.error.Messages;
 import dev.stator.model.expression.ValueOrder;
 import java.util.List;
 
-/** What the operators of legacy conditions demand of their arguments. */
+/** Checks the number and types of the arguments of legacy conditions. */
 final class ArgumentChecks {
     private ArgumentChecks() {}
 

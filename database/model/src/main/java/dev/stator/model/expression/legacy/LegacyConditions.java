@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Makes conditions of Expected, QueryFilter and ScanFilter, and key conditions of KeyConditions.
- * All methods throw {@link ApiException} (validation) for what the service refuses.
+ * Builds conditions from Expected, QueryFilter and ScanFilter, and key conditions from
+ * KeyConditions. All methods throw {@link ApiException} (validation) for what the service refuses.
  */
 public final class LegacyConditions {
     private LegacyConditions() {}

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Makes projections of AttributesToGet. */
+/** Builds projections from AttributesToGet. */
 public final class LegacyProjections {
     private LegacyProjections() {}
 

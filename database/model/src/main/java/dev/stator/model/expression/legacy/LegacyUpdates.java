@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/** Makes updates of AttributeUpdates. */
+/** Builds updates from AttributeUpdates. */
 public final class LegacyUpdates {
     private LegacyUpdates() {}
 
