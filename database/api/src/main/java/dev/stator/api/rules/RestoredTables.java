@@ -55,7 +55,7 @@ public final class RestoredTables {
     }
 
     /**
-     * @throws ApiException if an override does not fit the source
+     * @throws dev.stator.model.error.ApiException if an override does not fit the source
      */
     public static TableDescriptor of(
             TableDescriptor source,

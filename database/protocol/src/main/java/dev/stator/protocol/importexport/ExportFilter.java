@@ -43,7 +43,7 @@ public record ExportFilter(
     /**
      * Parses the expressions by the rules of Query.
      *
-     * @throws ApiException (validation)
+     * @throws dev.stator.model.error.ApiException (validation)
      */
     public Bound bindTo(KeySchema schema) {
         ExpressionContext placeholders = ExpressionContext.of(names, values);

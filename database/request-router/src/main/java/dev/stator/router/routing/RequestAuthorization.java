@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * no policies and all its tables were found without one, or if it is exempt. Otherwise it becomes
  * <i>gated</i>, and stays so: the gate takes over all actions, and makes every further decision.
  *
- * <p>Invariant: nothing is called and nothing answered unless the request is clear or its gate is
- * open. {@link #checkAllowed} checks that.
+ * <p>Invariant: apart from look-ups, the operation makes no call and returns no success unless the
+ * request is clear or its gate is open. {@link #checkAllowed} checks that.
  */
 final class RequestAuthorization {
     private final GatedRequest request;
@@ -55,14 +55,18 @@ final class RequestAuthorization {
     private @Nullable Gate gate;
 
     RequestAuthorization(
-            GatedRequest request, RouterCore core, PolicyCache policies, BoundResources bound) {
+            GatedRequest request,
+            Arrival arrival,
+            RouterCore core,
+            PolicyCache policies,
+            BoundResources bound) {
         this.request = request;
         this.core = core;
         this.policies = policies;
         this.bound = bound;
-        Principal declared = request.caller().declared();
+        Principal declared = arrival.caller().declared();
         isRestricted =
-                request.isDryRun()
+                arrival.requester().isDryRun()
                         || (declared != null
                                 && (declared.policies() != null || declared.session() != null));
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * its name by now. The answer that the table is gone is held back until no other question is open.
  * Only then is it known whether the run has written anything.
  *
- * <p>Invariants: a request starts again at most once, and never after it may have written. Only the
- * look-up of a table is sent before the request is authorized.
+ * <p>Invariants: a request starts again at most once, and never after it may have written. Of the
+ * operation's calls, only the look-up of a table is sent before the request is authorized.
  */
 final class RequestRun implements GatedRequest {
     private final Router router;
@@ -65,7 +65,8 @@ final class RequestRun implements GatedRequest {
         this.isDryRun = arrival.requester().isDryRun();
         this.again = again;
         this.bound = new BoundResources(operation, accountId());
-        this.authorization = new RequestAuthorization(this, core, router.policies(), bound);
+        this.authorization =
+                new RequestAuthorization(this, arrival, core, router.policies(), bound);
     }
 
     /**

@@ -139,7 +139,7 @@ public final class MemDsFeed {
     }
 
     /**
-     * Treats a node as one without MemDS, until the next call of {@link #setHoldsTables}.
+     * Treats a node as one without MemDS, until the next call of {@link #setNodes}.
      *
      * @return whether it has stopped denying that tables exist; call again until it has
      */

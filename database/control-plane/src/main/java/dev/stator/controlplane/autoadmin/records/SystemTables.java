@@ -16,7 +16,8 @@ public final class SystemTables {
     /**
      * Takes the next item of the system group, in any order.
      *
-     * @throws MalformedEncodingException if it is part of a table's record and cannot be decoded
+     * @throws dev.stator.model.codec.MalformedEncodingException if it is part of a table's record
+     *     and cannot be decoded
      */
     public void add(Item item) {
         PlacementKey key = SystemItems.keyOf(item);

@@ -14,7 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks that several protocols share. Each refuses a request by throwing an ApiException.
+ * The checks that several protocols share. Each refuses a request by throwing an ApiException or a
+ * TooLargeException.
  *
  * <p>A protocol makes those that apply to it in this order: the size of the decompressed body, the
  * origin, the signature, and admission once the request is parsed. The audit log gets a body only

@@ -86,7 +86,7 @@ public final class PeerKey {
     /**
      * Verifies all of a call but its age, and returns when it was signed.
      *
-     * @throws ApiException if the signature is wrong
+     * @throws dev.stator.model.error.ApiException if the signature is wrong
      */
     public Instant verify(SignedMessage message) {
         Instant signed = SigningTime.parse(signatureOf(message).date());

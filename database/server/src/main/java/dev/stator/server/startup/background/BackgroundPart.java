@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /**
  * A part of a process that sends requests of its own through the routers, as the triggers do.
  *
- * @param start runs once the nodes have started. Until then the part has no thread
+ * @param start runs once the nodes have started
  * @param drain finishes the running work and saves its progress, while the routers still work
  * @param stop cuts the remaining work off. After a failed start of the process, this and {@code
  *     drain} may run without {@code start}

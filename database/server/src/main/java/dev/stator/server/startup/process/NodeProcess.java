@@ -65,7 +65,7 @@ import org.slf4j.LoggerFactory;
  * client port, the monitors and the {@link BackgroundParts}.
  *
  * <p>Each step pushes what it has started onto one stack. So a start that fails at any step closes
- * exactly the parts that run, in the same way as a stop.
+ * what it has started so far, in the same way as a stop.
  */
 final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
